@@ -4,7 +4,7 @@ import Testing
 /// The documents, and the paths that documents, scripts and comments mention.
 struct DocumentTests {
     /// Pages for contributors, and those that have both languages in one file.
-    private static let pagesWithoutTwin: Set = [
+    private static let untranslatedPages: Set = [
         "architecture.md", "CHANGELOG.md", "CONTRIBUTING.md", "keys.md", "performance.md", "protocol.md", "SECURITY.md",
     ]
 
@@ -60,7 +60,7 @@ struct DocumentTests {
     }
 
     private var userPageNames: Set<String> {
-        Set(pages.map(\.fileName)).subtracting(Self.pagesWithoutTwin)
+        Set(pages.map(\.fileName)).subtracting(Self.untranslatedPages)
     }
 
     /// The markers of a page's headings, code fences and table rows.

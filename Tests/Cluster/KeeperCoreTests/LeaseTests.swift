@@ -89,12 +89,12 @@ struct LeaseTests {
 
     @Test func `nodes with different TTLs do not steal the lease from each other`() {
         let cluster = SimulatedCluster(schedules: [Schedule(ttl: .seconds(300)), Schedule(ttl: .seconds(2))])
-        let patient = cluster.world.nodes[0]
-        let impatient = cluster.world.nodes[1]
+        let longTTLNode = cluster.world.nodes[0]
+        let shortTTLNode = cluster.world.nodes[1]
 
-        impatient.deliver(.stepDown)
+        shortTTLNode.deliver(.stepDown)
         cluster.run(for: 60)
-        #expect(patient.isLeader)
+        #expect(longTTLNode.isLeader)
         #expect(cluster.takeovers <= 1)
     }
 

@@ -61,13 +61,13 @@ struct TokenTests {
         let dead = cluster.token(spec.id)
         cluster.world.weChat.revoke(spec.id)
 
-        var answers: [Gist] = []
+        var responses: [Gist] = []
         let report = RefreshRequest(credentialID: spec.id, reason: .report(dead))
         for number in 0..<300 {
-            cluster.world.nodes[number % 3].ask(report) { answers.append(Gist($0)) }
+            cluster.world.nodes[number % 3].ask(report) { responses.append(Gist($0)) }
         }
         cluster.run(for: 1)
-        #expect(answers == Array(repeating: .refreshed, count: 300))
+        #expect(responses == Array(repeating: .refreshed, count: 300))
         #expect(cluster.serves(spec.id))
 
         #expect(cluster.ask(.report(Fingerprint("unknown")), spec.id) == .current)
@@ -91,13 +91,13 @@ struct TokenTests {
         let cluster = SimulatedCluster()
         cluster.leader.frozenUntil = cluster.world.now + 60
 
-        var answers: [Gist] = []
+        var responses: [Gist] = []
         let report = RefreshRequest(credentialID: .classic, reason: .report(cluster.token()))
         for node in cluster.running {
-            node.ask(report) { answers.append(Gist($0)) }
+            node.ask(report) { responses.append(Gist($0)) }
         }
         cluster.run(for: 4.5)
-        #expect(answers == [.stillValid, .stillValid])
+        #expect(responses == [.stillValid, .stillValid])
     }
 
     @Test func `if WeChat rejects probes, a reported token is replaced only when it is old`() {

@@ -54,15 +54,15 @@ import WeChatSimulator
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
             node.store.update { $0.holdsHistoryReads = true }
-            let impatient = Task { try await node.service.history(of: nil, limit: 50) }
+            let cancelledRead = Task { try await node.service.history(of: nil, limit: 50) }
             try await eventually("the read") { node.store.state.historyReads == 1 }
-            let patient = Task { try await node.service.history(of: nil, limit: 50) }
+            let waitingRead = Task { try await node.service.history(of: nil, limit: 50) }
 
-            impatient.cancel()
-            await #expect(throws: StoreError.timedOut) { try await impatient.value }
+            cancelledRead.cancel()
+            await #expect(throws: StoreError.timedOut) { try await cancelledRead.value }
 
             node.store.update { $0.holdsHistoryReads = false }
-            await #expect(throws: Never.self) { try await patient.value }
+            await #expect(throws: Never.self) { try await waitingRead.value }
         }
     }
 

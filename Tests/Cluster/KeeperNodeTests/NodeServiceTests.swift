@@ -134,7 +134,7 @@ import WeChatSimulator
     }
 
     @Test(arguments: [true, false])
-    func `a pending report returns on cancellation or shutdown`(hangsUp: Bool) async throws {
+    func `a pending report returns on cancellation or shutdown`(isCancelled: Bool) async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.hang))
             let node = try await cluster.start()
@@ -143,7 +143,7 @@ import WeChatSimulator
             // This request returns immediately, which gives the first one time to reach the loop.
             _ = await node.report(of: blog)
 
-            if hangsUp {
+            if isCancelled {
                 caller.cancel()
             } else {
                 await node.stop()

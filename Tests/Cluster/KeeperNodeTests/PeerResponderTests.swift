@@ -31,7 +31,7 @@ import Testing
             await responder.answer(Array(keyring.encryptJSON(request, context: "request").utf8))
         }
 
-        func sendAndOpen() async -> PeerRequest.Reply? {
+        func sendAndDecrypt() async -> PeerRequest.Reply? {
             guard let encrypted = await send() else { return nil }
             return keyring.decryptJSON(String(utf8: encrypted), context: "reply \(request.nonce)")
         }
@@ -41,7 +41,7 @@ import Testing
         try await TestCluster.run { cluster in
             let sender = Sender(to: try await cluster.start())
 
-            #expect(await sender.sendAndOpen() == .answer(.unknownApp))
+            #expect(await sender.sendAndDecrypt() == .answer(.unknownApp))
             #expect(await sender.send() == nil)
         }
     }
@@ -55,7 +55,7 @@ import Testing
             var sender = Sender(to: follower)
             sender.request.question = .stepDown(client: "ops")
 
-            let reply = await sender.sendAndOpen()
+            let reply = await sender.sendAndDecrypt()
 
             guard case .stepDown(.notLeader(let named)) = reply else {
                 Issue.record("the reply is \(String(describing: reply))")
@@ -70,7 +70,7 @@ import Testing
             var sender = Sender(to: try await cluster.start())
             sender.request.recipient -= 1
 
-            #expect(await sender.sendAndOpen() == .wrongRecipient)
+            #expect(await sender.sendAndDecrypt() == .wrongRecipient)
         }
     }
 
@@ -88,7 +88,7 @@ import Testing
             var sender = Sender(to: try await cluster.start())
             sender.request.time = sender.request.time - .seconds(61)
 
-            let reply = await sender.sendAndOpen()
+            let reply = await sender.sendAndDecrypt()
 
             guard case .wrongTime = reply else {
                 Issue.record("the reply is \(String(describing: reply))")

@@ -33,10 +33,10 @@ import Testing
     @Test mutating func `an invalid change reports all its errors and changes nothing`() throws {
         let json = #"{"apps":["wxnone"],"can":["read","reed"],"form":[],"id":"other","key":"my-very-own-key-0123"}"#
 
-        let mistakes = bench.mistakes(in: try .putClient("shop", json))
+        let errors = bench.mistakes(in: try .putClient("shop", json))
 
-        #expect(Set(mistakes.map(\.keyPath)) == ["apps[0]", "can[1]", "form", "id", "key"])
-        #expect(!"\(mistakes)".contains("my-very-own"))
+        #expect(Set(errors.map(\.keyPath)) == ["apps[0]", "can[1]", "form", "id", "key"])
+        #expect(!"\(errors)".contains("my-very-own"))
         #expect(bench.registry.entries.isEmpty)
     }
 
@@ -50,25 +50,25 @@ import Testing
         (#"{"secret":"\#(appSecret)","kind":"\#(hostileMarks)"}"#, "kind"),
     ])
     mutating func `an app cannot refer to resources that it does not own`(json: String, key: String) throws {
-        let mistakes = bench.mistakes(in: try .putApp("wxnew", json))
+        let errors = bench.mistakes(in: try .putApp("wxnew", json))
 
-        #expect(mistakes.first?.keyPath == key)
+        #expect(errors.first?.keyPath == key)
     }
 
     @Test mutating func `a misspelled key cannot be reset`() throws {
         try bench.make(.putClient("shop"))
 
-        let mistakes = bench.mistakes(in: try .putClient("shop", #"{"form":null,"limits":{"cals":null,"reads":null}}"#))
+        let errors = bench.mistakes(in: try .putClient("shop", #"{"form":null,"limits":{"cals":null,"reads":null}}"#))
 
-        #expect(Set(mistakes.map(\.keyPath)) == ["form", "limits.cals"])
+        #expect(Set(errors.map(\.keyPath)) == ["form", "limits.cals"])
     }
 
     @Test(arguments: ["..", fileKey])
     mutating func `an id cannot be a key or a dot segment`(id: String) throws {
-        let mistakes = bench.mistakes(in: try .putClient(id))
+        let errors = bench.mistakes(in: try .putClient(id))
 
-        #expect(mistakes.map(\.keyPath) == ["id"])
-        #expect(!"\(mistakes)".contains(fileKey))
+        #expect(errors.map(\.keyPath) == ["id"])
+        #expect(!"\(errors)".contains(fileKey))
     }
 
     @Test mutating func `variables are not expanded`() throws {
@@ -154,9 +154,13 @@ import Testing
         #expect(bench.outcome(of: .revoke("root")) == "accepted")
         let demotion = try settings(#"{"apps":"all","can":["observe"]}"#)
         #expect(bench.outcome(of: ChangeRequest(.putClient("deputy", demotion), by: "deputy", key: key)) == "lastAdmin")
-        var fence = ChangeRequest(.putClient("deputy", try settings(#"{"from":["10.9.9.9"]}"#)), by: "deputy", key: key)
-        fence.authorAddress = IPAddress("10.0.0.1")
-        #expect(bench.outcome(of: fence) == "lastAdmin")
+        var lockout = ChangeRequest(
+            .putClient("deputy", try settings(#"{"from":["10.9.9.9"]}"#)),
+            by: "deputy",
+            key: key
+        )
+        lockout.authorAddress = IPAddress("10.0.0.1")
+        #expect(bench.outcome(of: lockout) == "lastAdmin")
 
         var forced = ChangeRequest(.revokeClient("deputy"), by: "deputy", key: key)
         forced.isForced = true
@@ -167,11 +171,11 @@ import Testing
         ChangeRequest.revoke("thief"), .rotate("thief", grace: .zero),
         try .putClient("thief", #"{"apps":"all","can":["read"]}"#),
     ])
-    mutating func `a pending request is rejected once its key loses access`(remedy: ChangeRequest) throws {
+    mutating func `a pending request is rejected once its key loses access`(revocation: ChangeRequest) throws {
         let key = try bench.makeKey(.putClient("thief", #"{"can":["admin"]}"#))
         let request = ChangeRequest(.putClient("backdoor", try settings(#"{"can":["admin"]}"#)), by: "thief", key: key)
 
-        try bench.make(remedy)
+        try bench.make(revocation)
 
         #expect(bench.outcome(of: request) == "authorRevoked")
     }

@@ -12,13 +12,13 @@ private let secret = Secret("the-secret-of-the-cluster-in-this-test")
 private let logKey = "wxkeeper:{test}:registry"
 
 /// A real Redis, against which a test starts and stops registrars.
-private struct Site {
+private struct Harness {
     let redis: RedisServer
     let sandbox: Sandbox
 
-    static func with(_ body: (Site) async throws -> Void) async throws {
+    static func with(_ body: (Harness) async throws -> Void) async throws {
         try await Sandbox.with { sandbox in
-            try await body(Site(redis: RedisServer(in: sandbox), sandbox: sandbox))
+            try await body(Harness(redis: RedisServer(in: sandbox), sandbox: sandbox))
         }
     }
 
@@ -62,53 +62,53 @@ extension Registrar.State {
 
 @Suite struct RegistrarTests {
     @Test func `a node loads every change at startup, and Redis stores none in plaintext`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { try await $0.commit(.putApp("wxnew")) }
+        try await Harness.with { harness in
+            try await harness.run("a") { try await $0.commit(.putApp("wxnew")) }
 
-            #expect(try await site.run("b").directory.app(id: "wxnew")?.secret == Secret(appSecret))
+            #expect(try await harness.run("b").directory.app(id: "wxnew")?.secret == Secret(appSecret))
             let grep = try await ProcessResult(
                 running: "sh",
-                ["-c", "redis-cli -p \(site.redis.port) save; grep -rl wxnew ."],
-                in: site.sandbox.path
+                ["-c", "redis-cli -p \(harness.redis.port) save; grep -rl wxnew ."],
+                in: harness.sandbox.path
             )
             #expect(grep.output == "OK\n")
         }
     }
 
     @Test func `a node loads every change at startup even if its first connection times out`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { try await $0.commit(.revoke("filed")) }
-            try await site.redis.run("CLIENT", "PAUSE", "1500")
+        try await Harness.with { harness in
+            try await harness.run("a") { try await $0.commit(.revoke("filed")) }
+            try await harness.redis.run("CLIENT", "PAUSE", "1500")
 
-            #expect(try await !site.run("b").accepts(fileKey))
+            #expect(try await !harness.run("b").accepts(fileKey))
         }
     }
 
     @Test func `a revocation survives a Redis rollback and is written back`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { registrar in
+        try await Harness.with { harness in
+            try await harness.run("a") { registrar in
                 let key = try #require(try await registrar.commit(.putClient("shop")).change.key).reveal()
-                try await site.redis.run("SAVE")
+                try await harness.redis.run("SAVE")
                 _ = try await registrar.commit(.revoke("shop"))
 
-                await site.redis.stop()
-                try await site.redis.start()
-                try await site.waitForLog(ofLength: 3)
+                await harness.redis.stop()
+                try await harness.redis.start()
+                try await harness.waitForLog(ofLength: 3)
 
                 #expect(!registrar.state.accepts(key))
-                #expect(try await !site.run("new").accepts(key))
+                #expect(try await !harness.run("new").accepts(key))
             }
         }
     }
 
     @Test func `one node's local copy restores the log after Redis is flushed`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { try await $0.commit(.revoke("filed")) }
-            try await site.redis.run("FLUSHALL")
+        try await Harness.with { harness in
+            try await harness.run("a") { try await $0.commit(.revoke("filed")) }
+            try await harness.redis.run("FLUSHALL")
 
-            try await site.run("b") { other in
+            try await harness.run("b") { other in
                 #expect(other.state.accepts(fileKey))
-                try await site.run("a") { _ in
+                try await harness.run("a") { _ in
                     try await eventually("the revocation arrives") { !other.state.accepts(fileKey) }
                 }
             }
@@ -116,14 +116,16 @@ extension Registrar.State {
     }
 
     @Test func `a node that missed a change catches up before it commits`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { holder in
+        try await Harness.with { harness in
+            try await harness.run("a") { holder in
                 _ = try await holder.commit(.putClient("shop"))
-                try await site.run("b")
+                try await harness.run("b")
                 let key = try #require(try await holder.commit(.rotate("shop")).change.key).reveal()
-                try await site.redis.run("FLUSHALL")
+                try await harness.redis.run("FLUSHALL")
 
-                let commit = try await site.run("b") { try await $0.commit(.putClient("shop", #"{"can":["call"]}"#)) }
+                let commit = try await harness.run("b") {
+                    try await $0.commit(.putClient("shop", #"{"can":["call"]}"#))
+                }
 
                 #expect(commit.state.accepts(key))
             }
@@ -131,15 +133,15 @@ extension Registrar.State {
     }
 
     @Test func `concurrent changes to one client on two nodes are all kept`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { first in
-                try await site.run("b") { second in
+        try await Harness.with { harness in
+            try await harness.run("a") { first in
+                try await harness.run("b") { second in
                     _ = try await first.commit(.putClient("shop"))
                     let commits = try await [first, second, first, second, first, second].concurrentMap { registrar in
                         try await registrar.commit(.rotate("shop"))
                     }
 
-                    let state = try await site.run("c")
+                    let state = try await harness.run("c")
                     #expect(commits.allSatisfy { state.accepts($0.change.key?.reveal() ?? "") })
                 }
             }
@@ -147,49 +149,49 @@ extension Registrar.State {
     }
 
     @Test func `an attacker who can write to Redis cannot add a client or block a change`() async throws {
-        try await Site.with { site in
-            let stranger = Secret("the-secret-of-a-stranger")
-            try await site.run("stranger", secret: stranger) { try await $0.commit(.putClient("intruder")) }
-            try await site.redis.run("RPUSH", logKey, "", "\u{301}\u{316} nonsense")
+        try await Harness.with { harness in
+            let wrongSecret = Secret("the-secret-of-a-stranger")
+            try await harness.run("stranger", secret: wrongSecret) { try await $0.commit(.putClient("intruder")) }
+            try await harness.redis.run("RPUSH", logKey, "", "\u{301}\u{316} nonsense")
 
-            try await site.run("a") { try await $0.commit(.putClient("shop")) }
+            try await harness.run("a") { try await $0.commit(.putClient("shop")) }
 
-            let state = try await site.run("b")
+            let state = try await harness.run("b")
             #expect(state.has(client: "shop") && !state.has(client: "intruder"))
         }
     }
 
     @Test func `a Redis key of the wrong type is replaced`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { registrar in
+        try await Harness.with { harness in
+            try await harness.run("a") { registrar in
                 _ = try await registrar.commit(.putClient("shop"))
-                try await site.redis.run("SET", logKey, "nonsense")
+                try await harness.redis.run("SET", logKey, "nonsense")
 
-                try await site.waitForLog(ofLength: 1)
+                try await harness.waitForLog(ofLength: 1)
             }
         }
     }
 
     @Test func `the log is compacted when most of it is superseded`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { registrar in
+        try await Harness.with { harness in
+            try await harness.run("a") { registrar in
                 _ = try await registrar.commit(.putClient("shop"))
                 let repeatRecord =
                     "for i = 1, 1200 do redis.call('RPUSH', KEYS[1], redis.call('LINDEX', KEYS[1], 0)) end"
-                try await site.redis.run("EVAL", repeatRecord, "1", logKey)
+                try await harness.redis.run("EVAL", repeatRecord, "1", logKey)
 
-                try await site.waitForLog(ofLength: 1)
-                #expect(try await site.run("b").has(client: "shop"))
+                try await harness.waitForLog(ofLength: 1)
+                #expect(try await harness.run("b").has(client: "shop"))
             }
         }
     }
 
     @Test func `without Redis, a node starts from its local copy and rejects changes`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { try await $0.commit(.putClient("shop")) }
-            await site.redis.stop()
+        try await Harness.with { harness in
+            try await harness.run("a") { try await $0.commit(.putClient("shop")) }
+            await harness.redis.stop()
 
-            try await site.run("a") { registrar in
+            try await harness.run("a") { registrar in
                 #expect(registrar.state.has(client: "shop") && !registrar.state.acceptsChanges)
                 await #expect(throws: ChangeRejection.self) { try await registrar.commit(.revoke("shop")) }
                 #expect(registrar.state.has(client: "shop"))
@@ -198,9 +200,9 @@ extension Registrar.State {
     }
 
     @Test func `a change fails with a definite error when Redis is out of memory`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { registrar in
-                try await site.redis.run("CONFIG", "SET", "maxmemory", "1")
+        try await Harness.with { harness in
+            try await harness.run("a") { registrar in
+                try await harness.redis.run("CONFIG", "SET", "maxmemory", "1")
 
                 let rejection = await #expect(throws: ChangeRejection.self) {
                     try await registrar.commit(.revoke("filed"))
@@ -212,40 +214,40 @@ extension Registrar.State {
     }
 
     @Test func `without a writable folder, a node applies changes but cannot commit any`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { try await $0.commit(.putClient("shop")) }
-            let file = try site.sandbox.write("", to: "file")
+        try await Harness.with { harness in
+            try await harness.run("a") { try await $0.commit(.putClient("shop")) }
+            let file = try harness.sandbox.write("", to: "file")
 
-            try await site.run("b", folder: file + "/state") { registrar in
+            try await harness.run("b", folder: file + "/state") { registrar in
                 #expect(registrar.state.has(client: "shop") && registrar.state.diskError != nil)
                 await #expect(throws: ChangeRejection.self) { try await registrar.commit(.revoke("shop")) }
             }
-            #expect(try await site.run("a").has(client: "shop"))
+            #expect(try await harness.run("a").has(client: "shop"))
         }
     }
 
     @Test func `rotating the secret needs the previous one only once, for the local copy and for Redis`() async throws {
-        try await Site.with { site in
+        try await Harness.with { harness in
             let next = Secret("the-next-secret-of-the-cluster")
-            try await site.run("a") { try await $0.commit(.putClient("shop")) }
-            await #expect(throws: RegistryFile.Unusable.self) { try await site.run("a", secret: next) }
+            try await harness.run("a") { try await $0.commit(.putClient("shop")) }
+            await #expect(throws: RegistryFile.Unusable.self) { try await harness.run("a", secret: next) }
 
-            #expect(try await site.run("b", secret: next, previous: secret).has(client: "shop"))
-            #expect(try await site.run("c", secret: next).has(client: "shop"))
-            #expect(try await !site.run("d").has(client: "shop"))
+            #expect(try await harness.run("b", secret: next, previous: secret).has(client: "shop"))
+            #expect(try await harness.run("c", secret: next).has(client: "shop"))
+            #expect(try await !harness.run("d").has(client: "shop"))
 
-            await site.redis.stop()
-            try await site.run("a", secret: next, previous: secret)
-            #expect(try await site.run("a", secret: next).has(client: "shop"))
+            await harness.redis.stop()
+            try await harness.run("a", secret: next, previous: secret)
+            #expect(try await harness.run("a", secret: next).has(client: "shop"))
         }
     }
 
     @Test func `reading the local copy after renaming the cluster requires the previous secret`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { try await $0.commit(.putClient("shop")) }
+        try await Harness.with { harness in
+            try await harness.run("a") { try await $0.commit(.putClient("shop")) }
 
             func contents(previous: Secret?) throws -> RegistryFile.Contents {
-                let folder = site.sandbox.path + "/a"
+                let folder = harness.sandbox.path + "/a"
                 let keyring = Keyring(secret, secondary: [previous].compactMap(\.self))
                 return try RegistryFile(folder: folder, cluster: "next", keyring: keyring).read()
             }
@@ -256,29 +258,32 @@ extension Registrar.State {
     }
 
     @Test func `a node that leaves its cluster does not silently discard its local copy`() async throws {
-        try await Site.with { site in
-            try await site.run("a") { try await $0.commit(.revoke("filed")) }
+        try await Harness.with { harness in
+            try await harness.run("a") { try await $0.commit(.revoke("filed")) }
 
-            let copy = RegistryFile(folder: site.sandbox.path + "/a", keyring: Keyring(Secret("a-single-nodes-secret")))
+            let copy = RegistryFile(
+                folder: harness.sandbox.path + "/a",
+                keyring: Keyring(Secret("a-single-nodes-secret"))
+            )
 
             #expect(throws: RegistryFile.Unusable.self) { try copy.read() }
         }
     }
 
     @Test func `a single node keeps its entries when it joins a cluster`() async throws {
-        try await Site.with { site in
-            try site.sandbox.write(secret.reveal(), to: "secret")
-            let store = try FileStore(folder: site.sandbox.path, logger: LogBook().logger)
-            let copy = RegistryFile(folder: site.sandbox.path, keyring: Keyring(store.secret))
+        try await Harness.with { harness in
+            try harness.sandbox.write(secret.reveal(), to: "secret")
+            let store = try FileStore(folder: harness.sandbox.path, logger: LogBook().logger)
+            let copy = RegistryFile(folder: harness.sandbox.path, keyring: Keyring(store.secret))
             var bench = try Bench()
             try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))
 
             await store.close()
             // The guide tells the operator to move the node's secret file and use it as the cluster secret.
-            try await ProcessResult(running: "rm", [site.sandbox.path + "/secret"]).checked()
-            try await site.run("a", folder: site.sandbox.path)
+            try await ProcessResult(running: "rm", [harness.sandbox.path + "/secret"]).checked()
+            try await harness.run("a", folder: harness.sandbox.path)
 
-            #expect(try await site.run("b").has(client: "shop"))
+            #expect(try await harness.run("b").has(client: "shop"))
         }
     }
 }

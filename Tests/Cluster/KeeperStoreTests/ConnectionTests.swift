@@ -87,20 +87,20 @@ extension StoreTests {
                 let oldServer = try await RedisServer(in: sandbox)
                 let samePortElsewhere = ["--port", "\(oldServer.port)", "--bind", "127.0.0.2"]
                 _ = try await RedisServer(samePortElsewhere, in: sandbox)
-                let dns = NameServer()
+                let dns = FakeResolver()
                 let endpoint = RedisEndpoint(host: "redis.example", port: oldServer.port)
 
                 try await withStore(.address(endpoint), lookup: { _ in try dns.lookUp() }) { store in
                     let first = try await store.tick().server
                     try await store.append([1], to: .terms, before: .soon)
 
-                    try await dns.answer(["127.0.0.2", "127.0.0.1"])
+                    try await dns.setAddresses(["127.0.0.2", "127.0.0.1"])
                     #expect(try await store.tick().server == first)
 
-                    try await dns.answer([])
+                    try await dns.setAddresses([])
                     #expect(try await store.tick().server == first)
 
-                    try await dns.answer(["127.0.0.2"])
+                    try await dns.setAddresses(["127.0.0.2"])
                     #expect(try await store.tick().server != first)
 
                     let history = try await store.history(.terms, limit: 1, before: .soon)
@@ -112,8 +112,8 @@ extension StoreTests {
 }
 
 /// A fake resolver that returns the same addresses for every lookup, and throws if it has none.
-private final class NameServer: Sendable {
-    private struct NoAnswer: Error {}
+private final class FakeResolver: Sendable {
+    private struct LookupFailed: Error {}
 
     private struct State {
         var addresses: [String]
@@ -125,13 +125,13 @@ private final class NameServer: Sendable {
     func lookUp() throws -> [String] {
         try state.withLock { state in
             state.lookupCount += 1
-            guard !state.addresses.isEmpty else { throw NoAnswer() }
+            guard !state.addresses.isEmpty else { throw LookupFailed() }
             return state.addresses
         }
     }
 
     /// Sets the addresses and waits for two lookups, by which time the store has acted on the first.
-    func answer(_ addresses: [String]) async throws {
+    func setAddresses(_ addresses: [String]) async throws {
         state.withLock { $0 = State(addresses: addresses) }
         try await eventually("the name is looked up again") { state.withLock { $0.lookupCount >= 2 } }
     }

@@ -90,8 +90,8 @@ extension StoreTests {
                 #expect(!storedValues.joined().contains("plain-"))
                 #expect(try await server.send("INFO", "keyspace").text.contains("keys=5,expires=0"))
 
-                try await withStore(.address(server.endpoint), secret: Secret("another")) { stranger in
-                    let seen = try await stranger.tick(bob)
+                try await withStore(.address(server.endpoint), secret: Secret("another")) { attacker in
+                    let seen = try await attacker.tick(bob)
                     #expect(seen.isHeld)
                     #expect(seen.holder == nil)
                     #expect(seen.members.isEmpty)
@@ -101,7 +101,7 @@ extension StoreTests {
                     #expect(record.credential == nil)
                     #expect(record.lastFailure == nil)
 
-                    #expect(try await stranger.history(.terms, limit: 9, before: .soon).isEmpty)
+                    #expect(try await attacker.history(.terms, limit: 9, before: .soon).isEmpty)
                 }
             }
         }
@@ -109,11 +109,11 @@ extension StoreTests {
         @Test func `a token cannot be decrypted in another cluster`() async throws {
             try await withRedis { store, server in
                 try await store.put(credential(version: 7))
-                let sealed = try await server.send("HGET", key("tok:wxshop"), "token").text
+                let encrypted = try await server.send("HGET", key("tok:wxshop"), "token").text
 
                 let otherCluster = Scripts(cluster: "other", keyring: Keyring(secret))
 
-                #expect(otherCluster.decryptCredential(sealed, of: shop, version: 7) == nil)
+                #expect(otherCluster.decryptCredential(encrypted, of: shop, version: 7) == nil)
             }
         }
 

@@ -15,19 +15,19 @@ extension StoreTests {
         private struct Fault {
             let reason: StoreRejection.RedisReason
             let cause: String
-            let cure: String
+            let undo: String
         }
 
         private static let faults = [
-            Fault(reason: .outOfMemory, cause: "CONFIG SET maxmemory 1", cure: "CONFIG SET maxmemory 0"),
-            Fault(reason: .readOnly, cause: "REPLICAOF 127.0.0.1 1", cure: "REPLICAOF NO ONE"),
+            Fault(reason: .outOfMemory, cause: "CONFIG SET maxmemory 1", undo: "CONFIG SET maxmemory 0"),
+            Fault(reason: .readOnly, cause: "REPLICAOF 127.0.0.1 1", undo: "REPLICAOF NO ONE"),
             Fault(
                 reason: .tooFewReplicas,
                 cause: "CONFIG SET min-replicas-to-write 1",
-                cure: "CONFIG SET min-replicas-to-write 0"
+                undo: "CONFIG SET min-replicas-to-write 0"
             ),
-            Fault(reason: .noPermission, cause: "ACL SETUSER default -hset", cure: "ACL SETUSER default +hset"),
-            Fault(reason: .noPermission, cause: "ACL SETUSER default resetkeys", cure: "ACL SETUSER default allkeys"),
+            Fault(reason: .noPermission, cause: "ACL SETUSER default -hset", undo: "ACL SETUSER default +hset"),
+            Fault(reason: .noPermission, cause: "ACL SETUSER default resetkeys", undo: "ACL SETUSER default allkeys"),
         ]
 
         private static let reasonsByErrorText: [String: StoreRejection.RedisReason] = [
@@ -48,7 +48,7 @@ extension StoreTests {
                     let error = await #expect(throws: StoreError.self) { try await store.tick() }
                     #expect(error?.rejection?.redisReason == fault.reason)
 
-                    try await server.send(line: fault.cure)
+                    try await server.send(line: fault.undo)
                     #expect(try await store.tick().holder == alice)
                 }
             }

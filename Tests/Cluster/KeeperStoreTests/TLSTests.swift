@@ -27,7 +27,7 @@ extension StoreTests {
         @Test(arguments: ["redis_1", "redis.example.", "REDIS.example", "a.pool.example"])
         func `unusual names are accepted`(host: String) async throws {
             try await TLSServer.run(for: "DNS:redis_1,DNS:redis.example,DNS:*.pool.example") { server in
-                #expect(await server.complaint(host: host, using: server.trusted) == nil)
+                #expect(await server.connectionError(host: host, using: server.trusted) == nil)
             }
         }
 
@@ -40,31 +40,31 @@ extension StoreTests {
         ])
         func `a certificate for another host is reported`(host: String, names: String) async throws {
             try await TLSServer.run(for: names) { server in
-                let complaint = try #require(await server.complaint(host: host, using: server.trusted))
-                #expect(complaint.contains("for another name or address"))
-                #expect(complaint.contains("\(host):\(server.port)"))
+                let message = try #require(await server.connectionError(host: host, using: server.trusted))
+                #expect(message.contains("for another name or address"))
+                #expect(message.contains("\(host):\(server.port)"))
             }
         }
 
         @Test func `an expired certificate is reported`() async throws {
             try await TLSServer.run(isExpired: true) { server in
-                let complaint = try #require(await server.complaint(using: server.trusted))
-                #expect(complaint.contains("its certificate has expired"))
-                #expect(complaint.contains("127.0.0.1:\(server.port)"))
+                let message = try #require(await server.connectionError(using: server.trusted))
+                #expect(message.contains("its certificate has expired"))
+                #expect(message.contains("127.0.0.1:\(server.port)"))
             }
         }
 
         @Test func `an unknown CA is reported`() async throws {
             try await TLSServer.run { server in
-                let complaint = try #require(await server.complaint(using: TLSClientSettings()))
-                #expect(complaint.contains("unknown authority"))
+                let message = try #require(await server.connectionError(using: TLSClientSettings()))
+                #expect(message.contains("unknown authority"))
             }
         }
 
         @Test func `an outdated TLS version is reported`() async throws {
             try await TLSServer.run(protocols: "TLSv1.1") { server in
-                let complaint = try #require(await server.complaint(using: server.trusted))
-                #expect(complaint.contains("does not offer TLS 1.2"))
+                let message = try #require(await server.connectionError(using: server.trusted))
+                #expect(message.contains("does not offer TLS 1.2"))
             }
         }
 
@@ -88,8 +88,8 @@ extension StoreTests {
         @Test(arguments: ["TLSv1.2", "TLSv1.3"])
         func `a missing client certificate is reported`(version: String) async throws {
             try await TLSServer.run(wantsClientCertificate: true, protocols: version) { server in
-                let complaint = try #require(await server.complaint(using: server.trusted))
-                #expect(complaint.contains("client certificate is missing"))
+                let message = try #require(await server.connectionError(using: server.trusted))
+                #expect(message.contains("client certificate is missing"))
             }
         }
 
@@ -97,7 +97,7 @@ extension StoreTests {
             try await TLSServer.run(wantsClientCertificate: true) { server in
                 var settings = server.trusted
                 settings.identity = server.identity
-                #expect(await server.complaint(using: settings) == nil)
+                #expect(await server.connectionError(using: settings) == nil)
             }
         }
 
@@ -168,7 +168,7 @@ private struct TLSServer {
     }
 
     /// Connects to 127.0.0.1 as `host`, and returns the error message, or nil on success.
-    func complaint(host: String = "127.0.0.1", using settings: TLSClientSettings) async -> String? {
+    func connectionError(host: String = "127.0.0.1", using settings: TLSClientSettings) async -> String? {
         let endpoint = RedisEndpoint(host: host, port: port)
         do {
             let connection = try await RedisConnector(tls: settings).connect(to: endpoint, at: "127.0.0.1")

@@ -6,19 +6,19 @@ import Testing
 /// WeChat's own paths for tokens and tickets, as SDKs use them.
 @Suite struct DropInTests {
     /// A request and its response, which must match exactly because Go and C# reject `"3600"` and `3600.0`.
-    private struct Question {
+    private struct Exchange {
         let methodAndTarget: String
         let body: String?
-        let answer: String
+        let response: String
 
-        init(_ methodAndTarget: String, body: String? = nil, answer: String = DropInTests.token) {
+        init(_ methodAndTarget: String, body: String? = nil, response: String = DropInTests.token) {
             self.methodAndTarget = methodAndTarget
             self.body = body
-            self.answer = answer
+            self.response = response
         }
     }
 
-    private struct Mistake {
+    private struct BadRequest {
         let errcode: Int
         let request: String
 
@@ -57,64 +57,64 @@ import Testing
         "Senparc": ["Expect: 100-continue", "Accept: text/html, */*; q=0.8", "Timeout: 10000", "KeepAlive: true"],
     ]
 
-    private static let questions = [
-        Question("GET /cgi-bin/token?\(form)"),
-        Question("GET /token?\(form)"),
-        Question("GET //cgi-bin/token?appid=wx1&grant_type=client_credential&neededText=&secret=shop-key"),
-        Question("POST /cgi-bin/token?\(form)", body: "appid=other"),
-        Question("POST /cgi-bin/token", body: form + "\r\n"),
-        Question("POST /cgi-bin/token/", body: json()),
-        Question("POST /cgi-bin/token?grant_type=client_credential", body: multipart),
-        Question(stable, body: json(adding: #","force_refresh":false"#)),
-        Question(stable, body: "\u{FEFF} " + json(adding: #","force_refresh":"False""#)),
-        Question(stable, body: json(adding: #","force_refresh":0"#)),
-        Question(stable, body: json(adding: #","force_update":true,"force_refresh":null"#)),
-        Question("GET /cgi-bin/gettoken?corpid=ww1&corpsecret=corp-key", answer: success("access_token", of: "hr")),
-        Question(
+    private static let exchanges = [
+        Exchange("GET /cgi-bin/token?\(form)"),
+        Exchange("GET /token?\(form)"),
+        Exchange("GET //cgi-bin/token?appid=wx1&grant_type=client_credential&neededText=&secret=shop-key"),
+        Exchange("POST /cgi-bin/token?\(form)", body: "appid=other"),
+        Exchange("POST /cgi-bin/token", body: form + "\r\n"),
+        Exchange("POST /cgi-bin/token/", body: json()),
+        Exchange("POST /cgi-bin/token?grant_type=client_credential", body: multipart),
+        Exchange(stable, body: json(adding: #","force_refresh":false"#)),
+        Exchange(stable, body: "\u{FEFF} " + json(adding: #","force_refresh":"False""#)),
+        Exchange(stable, body: json(adding: #","force_refresh":0"#)),
+        Exchange(stable, body: json(adding: #","force_update":true,"force_refresh":null"#)),
+        Exchange("GET /cgi-bin/gettoken?corpid=ww1&corpsecret=corp-key", response: success("access_token", of: "hr")),
+        Exchange(
             "GET /cgi-bin/ticket/getticket?type=jsapi&access_token=token-wx1",
-            answer: success("ticket", of: "wx1#jsapi")
+            response: success("ticket", of: "wx1#jsapi")
         ),
-        Question(
+        Exchange(
             "POST /cgi-bin/ticket/getticket",
             body: "access_token=token-wx1&type=wx_card",
-            answer: success("ticket", of: "wx1#wx_card")
+            response: success("ticket", of: "wx1#wx_card")
         ),
-        Question("GET /cgi-bin/get_jsapi_ticket?access_token=token-hr", answer: success("ticket", of: "hr#jsapi")),
-        Question(
+        Exchange("GET /cgi-bin/get_jsapi_ticket?access_token=token-hr", response: success("ticket", of: "hr#jsapi")),
+        Exchange(
             "GET /cgi-bin/ticket/get?access_token=token-hr&type=agent_config",
-            answer: success("ticket", of: "hr#agent_config")
+            response: success("ticket", of: "hr#agent_config")
         ),
     ]
 
-    private static let mistakes = [
-        Mistake(41_002, login),
-        Mistake(41_004, "\(login)&appid=wx1"),
-        Mistake(40_002, "GET /cgi-bin/token?appid=wx1"),
-        Mistake(40_125, "\(login)&appid=none&secret=shop-key"),
-        Mistake(40_125, "\(login)&appid=none&secret=guess"),
-        Mistake(40_125, "\(login)&appid=wxK&secret=shop-key"),
-        Mistake(40_125, "\(login)&appid=wx1&secret=watcher-key"),
-        Mistake(40_125, "\(login)&appid=wx1&secret=\(TestConfiguration.appSecret)"),
+    private static let badRequests = [
+        BadRequest(41_002, login),
+        BadRequest(41_004, "\(login)&appid=wx1"),
+        BadRequest(40_002, "GET /cgi-bin/token?appid=wx1"),
+        BadRequest(40_125, "\(login)&appid=none&secret=shop-key"),
+        BadRequest(40_125, "\(login)&appid=none&secret=guess"),
+        BadRequest(40_125, "\(login)&appid=wxK&secret=shop-key"),
+        BadRequest(40_125, "\(login)&appid=wx1&secret=watcher-key"),
+        BadRequest(40_125, "\(login)&appid=wx1&secret=\(TestConfiguration.appSecret)"),
         // Swift's == treats the Kelvin sign as equal to K.
-        Mistake(40_013, "\(login)&appid=wx%E2%84%AA&secret=admin-key"),
-        Mistake(43_001, "PUT /cgi-bin/token", body: ""),
-        Mistake(41_002, "POST /cgi-bin/token", body: "&=&type&a=%E5%95%ZZ%"),
-        Mistake(41_002, "POST /cgi-bin/token", body: "--\r\n--\r\nContent-Disposition: form-data; name=\r\n\r\n"),
+        BadRequest(40_013, "\(login)&appid=wx%E2%84%AA&secret=admin-key"),
+        BadRequest(43_001, "PUT /cgi-bin/token", body: ""),
+        BadRequest(41_002, "POST /cgi-bin/token", body: "&=&type&a=%E5%95%ZZ%"),
+        BadRequest(41_002, "POST /cgi-bin/token", body: "--\r\n--\r\nContent-Disposition: form-data; name=\r\n\r\n"),
 
-        Mistake(40_001, "GET /cgi-bin/gettoken?corpid=ww1&corpsecret=admin-key"),
-        Mistake(41_001, "GET /cgi-bin/ticket/getticket"),
-        Mistake(40_097, "GET /cgi-bin/ticket/getticket?access_token=token-wx1"),
+        BadRequest(40_001, "GET /cgi-bin/gettoken?corpid=ww1&corpsecret=admin-key"),
+        BadRequest(41_001, "GET /cgi-bin/ticket/getticket"),
+        BadRequest(40_097, "GET /cgi-bin/ticket/getticket?access_token=token-wx1"),
 
-        Mistake(43_002, "GET /cgi-bin/stable_token"),
-        Mistake(44_002, stable, body: ""),
-        Mistake(47_001, stable, body: form),
-        Mistake(47_001, stable, body: json(adding: #","force_refresh":"maybe""#)),
-        Mistake(47_001, stable, body: String(repeating: "[", count: 513)),
-        Mistake(47_001, stable, body: String(repeating: "\0[", count: 513)),
-        Mistake(47_001, stable, body: String(repeating: #"{"a":"#, count: 513)),
-        Mistake(47_001, stable, body: String(repeating: " ", count: 20_000)),
-        Mistake(47_001, stable, body: #"{"appid":"\ud800"}"#),
-        Mistake(40_002, stable, body: #"{"appid":1e400,"x":[{}],"secret":9223372036854775808,"grant_type":true}"#),
+        BadRequest(43_002, "GET /cgi-bin/stable_token"),
+        BadRequest(44_002, stable, body: ""),
+        BadRequest(47_001, stable, body: form),
+        BadRequest(47_001, stable, body: json(adding: #","force_refresh":"maybe""#)),
+        BadRequest(47_001, stable, body: String(repeating: "[", count: 513)),
+        BadRequest(47_001, stable, body: String(repeating: "\0[", count: 513)),
+        BadRequest(47_001, stable, body: String(repeating: #"{"a":"#, count: 513)),
+        BadRequest(47_001, stable, body: String(repeating: " ", count: 20_000)),
+        BadRequest(47_001, stable, body: #"{"appid":"\ud800"}"#),
+        BadRequest(40_002, stable, body: #"{"appid":1e400,"x":[{}],"secret":9223372036854775808,"grant_type":true}"#),
     ]
 
     private static func json(secret: String = "shop-key", adding members: String = "") -> String {
@@ -129,18 +129,18 @@ import Testing
     func `an SDK gets WeChat's response format, and its errcode for a wrong secret`(sdk: String) async throws {
         let headers = try #require(Self.headersBySDK[sdk])
         try await TestServer.with { node in
-            for question in Self.questions {
-                let label = Comment(rawValue: question.methodAndTarget)
-                let request = http(question.methodAndTarget, headers, body: question.body)
+            for exchange in Self.exchanges {
+                let label = Comment(rawValue: exchange.methodAndTarget)
+                let request = http(exchange.methodAndTarget, headers, body: exchange.body)
                 let reply = try await node.send(request)
-                #expect(reply.body == question.answer, label)
+                #expect(reply.body == exchange.response, label)
                 #expect(reply.header("Content-Type")?.hasPrefix("application/json") == true, label)
 
                 // The wrong secrets have the same length as the real ones, so Content-Length stays correct.
                 let withWrongSecret = request.replacing("-key", with: "-kez").replacing("token-", with: "other-")
                 let rejection = try await node.send(withWrongSecret)
                 #expect(rejection.status == 200, label)
-                #expect(rejection.errcode == (question.answer == Self.token ? 40_125 : 40_001), label)
+                #expect(rejection.errcode == (exchange.response == Self.token ? 40_125 : 40_001), label)
             }
             #expect(node.provider.refreshRequests.isEmpty)
         }
@@ -148,10 +148,10 @@ import Testing
 
     @Test func `an invalid request gets WeChat's errcode`() async throws {
         try await TestServer.with { node in
-            for mistake in Self.mistakes {
-                let reply = try await node.send(mistake.request)
-                #expect(reply.status == 200, "\(mistake.request.prefix(200))")
-                #expect(reply.errcode == mistake.errcode, "\(mistake.request.prefix(200))")
+            for sample in Self.badRequests {
+                let reply = try await node.send(sample.request)
+                #expect(reply.status == 200, "\(sample.request.prefix(200))")
+                #expect(reply.errcode == sample.errcode, "\(sample.request.prefix(200))")
             }
         }
     }

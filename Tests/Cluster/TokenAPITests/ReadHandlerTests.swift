@@ -78,8 +78,8 @@ import TokenAPI
                 let direct = try #require(try replyWithoutRouter(to: request, at: node), label)
                 let routed = try await node.send(withExtraSlash)
                 #expect(direct.statusLine == routed.statusLine, label)
-                #expect(direct.timelessHeaders == routed.timelessHeaders, label)
-                #expect(direct.timelessBody == routed.timelessBody, label)
+                #expect(direct.maskedHeaders == routed.maskedHeaders, label)
+                #expect(direct.maskedBody == routed.maskedBody, label)
 
                 let isSuccess = [nil, 0].contains(direct.errcode)
                 #expect(isSuccess == Self.successes.contains(request), label)
@@ -122,7 +122,7 @@ import TokenAPI
 
 /// Masks the time-dependent parts of a response, so that two responses can be compared.
 extension Reply {
-    fileprivate var timelessHeaders: [String] {
+    fileprivate var maskedHeaders: [String] {
         let masked = headers.map { header in
             header
                 .replacing(/^Date: .*/, with: "Date")
@@ -132,7 +132,7 @@ extension Reply {
     }
 
     /// A pass contains its expiry time.
-    fileprivate var timelessBody: String {
+    fileprivate var maskedBody: String {
         body.replacing(/wxp_\w+/, with: "PASS")
     }
 }

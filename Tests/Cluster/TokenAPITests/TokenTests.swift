@@ -10,13 +10,13 @@ import WeChatAPI
 /// Reads and reports through the native API.
 @Suite struct TokenTests {
     struct FailedRefresh: Sendable {
-        let answer: RefreshResponse
+        let response: RefreshResponse
         var status = 503
         var errcode = 503
         var retryAfter = "1"
     }
 
-    struct Mistake: Sendable {
+    struct BadRequest: Sendable {
         let request: String
         let status: Int
         let advice: String
@@ -118,25 +118,25 @@ import WeChatAPI
         let rejection = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_164))
         let cases = [
             FailedRefresh(
-                answer: .tooSoon(retryAfter: .milliseconds(41_200)),
+                response: .tooSoon(retryAfter: .milliseconds(41_200)),
                 status: 429,
                 errcode: 429,
                 retryAfter: "42"
             ),
             FailedRefresh(
-                answer: .refused(rejection, retryAfter: .seconds(60)),
+                response: .refused(rejection, retryAfter: .seconds(60)),
                 status: 502,
                 errcode: 40_164,
                 retryAfter: "60"
             ),
-            FailedRefresh(answer: .unreachable(FetchFailure(.noAnswer(detail: nil)), retryAfter: .zero)),
-            FailedRefresh(answer: .noLeader),
-            FailedRefresh(answer: .timedOut),
-            FailedRefresh(answer: .unknownApp),
+            FailedRefresh(response: .unreachable(FetchFailure(.noAnswer(detail: nil)), retryAfter: .zero)),
+            FailedRefresh(response: .noLeader),
+            FailedRefresh(response: .timedOut),
+            FailedRefresh(response: .unknownApp),
         ]
         try await TestServer.with { node in
             for expected in cases {
-                node.provider.with { $0.refreshAnswer = expected.answer }
+                node.provider.with { $0.refreshAnswer = expected.response }
                 let reply = try await node.report("x")
                 #expect(reply.status == expected.status)
                 #expect(reply.errcode == expected.errcode)
@@ -148,29 +148,29 @@ import WeChatAPI
     @Test func `an invalid request gets an error that says how to fix it`() async throws {
         let sign = "GET /jssdk/config?url=https://shop.example"
         let report = "POST /token/refresh"
-        let mistakes = [
-            Mistake("GET /token?appId=wxK", 400, #"did you mean "appid""#),
-            Mistake("GET /token?appid=wx1&appid=wxK", 400, "appid must appear exactly once"),
-            Mistake("GET /tokens", 404, "did you mean /token"),
-            Mistake("GET /token/refresh", 405, "use POST"),
-            Mistake("GET /ticket?type=js", 400, "jsapi, wx_card"),
-            Mistake("GET /ticket?type=agent_config", 404, "tickets"),
-            Mistake("\(sign)/p?next=a%2Fb", 400, "URL-encode"),
-            Mistake("\(sign)/p?id=1&from=timeline", 400, "URL-encode"),
-            Mistake("\(sign)/p?id=1&type=jsapi", 400, "URL-encode"),
-            Mistake("\(sign)/p?flag&type=jsapi", 400, "URL-encode"),
-            Mistake("\(sign)/p?next=a%3Db", 400, "URL-encode"),
-            Mistake("\(sign)/%E9%A1%B5", 400, "URL-encode"),
-            Mistake(report, body: #"{"accessToken":"x"}"#, 400, #"did you mean "access_token""#),
-            Mistake(report, body: "{}", 400, "access_token is missing"),
-            Mistake(report, body: "access_token=x", 400, "JSON"),
-            Mistake(report, body: String(repeating: " ", count: 200_000), 413, "16384"),
+        let badRequests = [
+            BadRequest("GET /token?appId=wxK", 400, #"did you mean "appid""#),
+            BadRequest("GET /token?appid=wx1&appid=wxK", 400, "appid must appear exactly once"),
+            BadRequest("GET /tokens", 404, "did you mean /token"),
+            BadRequest("GET /token/refresh", 405, "use POST"),
+            BadRequest("GET /ticket?type=js", 400, "jsapi, wx_card"),
+            BadRequest("GET /ticket?type=agent_config", 404, "tickets"),
+            BadRequest("\(sign)/p?next=a%2Fb", 400, "URL-encode"),
+            BadRequest("\(sign)/p?id=1&from=timeline", 400, "URL-encode"),
+            BadRequest("\(sign)/p?id=1&type=jsapi", 400, "URL-encode"),
+            BadRequest("\(sign)/p?flag&type=jsapi", 400, "URL-encode"),
+            BadRequest("\(sign)/p?next=a%3Db", 400, "URL-encode"),
+            BadRequest("\(sign)/%E9%A1%B5", 400, "URL-encode"),
+            BadRequest(report, body: #"{"accessToken":"x"}"#, 400, #"did you mean "access_token""#),
+            BadRequest(report, body: "{}", 400, "access_token is missing"),
+            BadRequest(report, body: "access_token=x", 400, "JSON"),
+            BadRequest(report, body: String(repeating: " ", count: 200_000), 413, "16384"),
         ]
         try await TestServer.with { node in
-            for mistake in mistakes {
-                let reply = try await node.send(mistake.request)
-                #expect(reply.status == mistake.status, "\(mistake.request.prefix(100))")
-                #expect(reply.errmsg.contains(mistake.advice), "\(mistake.request.prefix(100))")
+            for sample in badRequests {
+                let reply = try await node.send(sample.request)
+                #expect(reply.status == sample.status, "\(sample.request.prefix(100))")
+                #expect(reply.errmsg.contains(sample.advice), "\(sample.request.prefix(100))")
             }
         }
     }

@@ -5,10 +5,10 @@ import RedisClient
 /// Runs `body` with a server that accepts the handshake and then sends one canned reply per request.
 ///
 /// Each connection starts from the first reply.
-func withFakeServer(_ answers: [String], _ body: (RedisEndpoint) async throws -> Void) async throws {
+func withFakeServer(_ replies: [String], _ body: (RedisEndpoint) async throws -> Void) async throws {
     let bootstrap = ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(CannedAnswers(["+PONG\r\n"] + answers))
+            try channel.pipeline.syncOperations.addHandler(CannedReplies(["+PONG\r\n"] + replies))
         }
     }
     let server = try await bootstrap.bind(host: "127.0.0.1", port: 0).get()
@@ -17,17 +17,17 @@ func withFakeServer(_ answers: [String], _ body: (RedisEndpoint) async throws ->
     try await body(RedisEndpoint(host: "127.0.0.1", port: server.localAddress?.port ?? 0))
 }
 
-private final class CannedAnswers: ChannelInboundHandler {
+private final class CannedReplies: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
-    private var answers: ArraySlice<String>
+    private var replies: ArraySlice<String>
 
-    init(_ answers: [String]) {
-        self.answers = ArraySlice(answers)
+    init(_ replies: [String]) {
+        self.replies = ArraySlice(replies)
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let answer = answers.popFirst() ?? ""
-        context.channel.writeAndFlush(ByteBuffer(string: answer), promise: nil)
+        let reply = replies.popFirst() ?? ""
+        context.channel.writeAndFlush(ByteBuffer(string: reply), promise: nil)
     }
 }

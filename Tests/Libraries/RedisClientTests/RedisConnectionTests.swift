@@ -19,8 +19,8 @@ struct RedisConnectionTests {
     }
 
     @Test(arguments: ["HTTP/1.1 400 Bad Request\r\n", "*2147483647\r\n", "+one\r\n+two\r\n"])
-    func `an invalid reply closes the connection before the deadline`(answer: String) async throws {
-        try await withFakeServer([answer]) { endpoint in
+    func `an invalid reply closes the connection before the deadline`(reply: String) async throws {
+        try await withFakeServer([reply]) { endpoint in
             let connection = try await connector.connect(to: endpoint)
             let deadline = ContinuousClock.now + .seconds(20)
 

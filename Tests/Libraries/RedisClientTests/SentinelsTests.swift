@@ -4,12 +4,12 @@ import Testing
 
 struct SentinelsTests {
     @Test func `a stale sentinel does not redirect to the old master`() async throws {
-        let answers = [
-            answer(master: "old", epoch: 1),
-            answer(master: "new", epoch: 2),
-            answer(master: "old", epoch: 1),
+        let replies = [
+            reply(master: "old", epoch: 1),
+            reply(master: "new", epoch: 2),
+            reply(master: "old", epoch: 1),
         ]
-        try await withFakeServer(answers) { endpoint in
+        try await withFakeServer(replies) { endpoint in
             let connector = RedisConnector(tls: nil)
             let sentinels = Sentinels([endpoint], masterName: "m", server: endpoint, connector: connector)
 
@@ -22,7 +22,7 @@ struct SentinelsTests {
     }
 
     /// The replies to `SENTINEL MASTER` and `SENTINEL GET-MASTER-ADDR-BY-NAME`.
-    private func answer(master host: String, epoch: Int) -> String {
+    private func reply(master host: String, epoch: Int) -> String {
         let state = "*2\r\n+config-epoch\r\n+\(epoch)\r\n"
         let address = "*2\r\n+\(host)\r\n+6379\r\n"
         return state + address

@@ -31,10 +31,10 @@ import Testing
 
         for block in blocks where block.hasPrefix("yaml\n") {
             let example = String(block.trimmingPrefix("yaml\n"))
-            for mistake in mistakes(example, ["REDIS_PASSWORD": "p"]) {
-                let isShortenedDigest = mistake.keyPath.hasSuffix(".sha256")
-                let isMissingFile = mistake.description.contains("cannot be read")
-                #expect(isShortenedDigest || isMissingFile, "\(mistake)")
+            for problem in mistakes(example, ["REDIS_PASSWORD": "p"]) {
+                let isShortenedDigest = problem.keyPath.hasSuffix(".sha256")
+                let isMissingFile = problem.description.contains("cannot be read")
+                #expect(isShortenedDigest || isMissingFile, "\(problem)")
             }
         }
     }

@@ -64,17 +64,17 @@ import Testing
             let accepted = try await node.get("/token", headers: [basicAuthorization("shop", "shop-key")])
             #expect(accepted.status == 200)
 
-            let refused = try await node.get("/token", headers: [basicAuthorization("admin", "shop-key")])
-            #expect(refused.status == 401)
-            #expect(refused.header("WWW-Authenticate") == #"Basic realm="wxkeeper""#)
+            let rejected = try await node.get("/token", headers: [basicAuthorization("admin", "shop-key")])
+            #expect(rejected.status == 401)
+            #expect(rejected.header("WWW-Authenticate") == #"Basic realm="wxkeeper""#)
         }
     }
 
     @Test(arguments: [
         "Sec-Fetch-Site: same-site", "Origin: null", "Origin: http://évil", "Referer: http://evil/keeper",
     ])
-    func `a cross-site request can open the console but not use cached credentials`(mark: String) async throws {
-        let headers = [operatorLogin, mark]
+    func `a cross-site request can open the console but not use cached credentials`(header: String) async throws {
+        let headers = [operatorLogin, header]
         try await TestServer.with { node throws in
             #expect(try await node.get("/", headers: headers).status == 200)
             #expect(try await node.get("/token?appid=wx1", headers: headers).status == 403)
@@ -92,7 +92,7 @@ import Testing
 
     @Test(arguments: [true, false])
     func `X-Forwarded-For is honoured only from trusted proxies`(isProxyTrusted: Bool) async throws {
-        let isNearByHops = [
+        let isAllowedByHops = [
             "10.1.2.3": true,
             "10.9.9.9, 10.1.2.3:4711, 127.0.0.1": true,
             "10.1.2.3, 10.9.9.9": false,
@@ -105,11 +105,11 @@ import Testing
         let client = TestConfiguration.client("near", "apps: [wx1], from: [10.1.0.0/16]")
         try await TestServer.with(apps + client) { node in
             let connection = try await node.connect()
-            for (hops, isNear) in isNearByHops {
+            for (hops, isAllowed) in isAllowedByHops {
                 for target in targets {
                     let request = http("GET \(target)", key: "near-key", ["X-Forwarded-For: \(hops)"])
                     let isServed = try await connection.ask(request)["access_token"] != nil
-                    #expect(isServed == (isNear && isProxyTrusted), "\(hops)")
+                    #expect(isServed == (isAllowed && isProxyTrusted), "\(hops)")
                 }
             }
         }

@@ -19,11 +19,11 @@ import Testing
             }
             try await eventually("the calls reach WeChat") { wechat.targets.count == calls.count }
 
-            let refusedUpload = http("POST /cgi-bin/media/upload", key: "shop-key", ["Content-Length: 66000"])
+            let rejectedUpload = http("POST /cgi-bin/media/upload", key: "shop-key", ["Content-Length: 66000"])
             var uploads: [TestConnection] = []
             for _ in 0..<30 {
                 let upload = try await node.connect(as: .uploading)
-                #expect(try await upload.ask(refusedUpload + "x").errcode == 48001)
+                #expect(try await upload.ask(rejectedUpload + "x").errcode == 48001)
                 uploads.append(upload)
             }
             #expect(node.server.resources.connections.count <= 8)
@@ -40,9 +40,9 @@ import Testing
     @Test func `other clients are served while one client and a connection flood fill the table`() async throws {
         try await TestServer.with(limits: .connections(32)) { node in
             // These two are the oldest, so a plain LRU policy would close them first.
-            let modestClient = try await node.connect()
-            #expect(try await modestClient.ask(Requests.read).status == 200)
-            let strangerFromElsewhere = try await node.connect(from: "127.0.0.2")
+            let quietClient = try await node.connect()
+            #expect(try await quietClient.ask(Requests.read).status == 200)
+            let otherAddress = try await node.connect(from: "127.0.0.2")
 
             let greedy = try await node.connect(times: 28)
             for connection in greedy {
@@ -55,8 +55,8 @@ import Testing
             _ = try await node.get("/livez")
 
             #expect(try await newcomer.ask(http("GET /token", key: "corp-key")).status == 200)
-            #expect(try await modestClient.ask(Requests.read).status == 200)
-            #expect(try await strangerFromElsewhere.ask(http("GET /livez")).status == 200)
+            #expect(try await quietClient.ask(Requests.read).status == 200)
+            #expect(try await otherAddress.ask(http("GET /livez")).status == 200)
             extendLifetime(greedy)
             extendLifetime(flood)
         }
@@ -68,13 +68,13 @@ import Testing
             let client = try await node.connect()
             #expect(try await client.ask(Requests.read).status == 200)
 
-            var strangers: [TestConnection] = []
+            var flood: [TestConnection] = []
             for _ in 0..<40 {
-                let stranger = try await node.connect()
-                stranger.write(unfinishedRequest)
-                strangers.append(stranger)
+                let connection = try await node.connect()
+                connection.write(unfinishedRequest)
+                flood.append(connection)
             }
-            try await eventually("the flood is evicted") { strangers.count(where: \.isOpen) < 16 }
+            try await eventually("the flood is evicted") { flood.count(where: \.isOpen) < 16 }
 
             #expect(try await client.ask(Requests.read).status == 200)
             #expect(try await node.get("/livez").status == 200)

@@ -11,8 +11,8 @@ import Testing
 
     @Test func `a request with Java's h2c upgrade is served, and the connection is closed`() throws {
         try EmbeddedConnection.with { caller in
-            let offer = ["Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAEAAEAA"]
-            caller.send(http("GET /token", key: "shop-key", offer))
+            let upgrade = ["Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAEAAEAA"]
+            caller.send(http("GET /token", key: "shop-key", upgrade))
 
             let reply = try #require(caller.takeReply())
             #expect(reply["access_token"] == "token-wx1")
@@ -24,7 +24,7 @@ import Testing
     /// The decoder ends an upgrade request at its head unless it recognizes the framing of the body.
     @Test(arguments: [[], ["Connection: upgrade", "Upgrade: h2c"]])
     func `no variant of a framing header gives the router a complete request with a partial body`(
-        offer: [String]
+        upgrade: [String]
     ) throws {
         let encodings = [
             "chunked", "CHUNKED", "chunked,", ",chunked", "chunked;a=b", "identity", "chunked, chunked", "",
@@ -41,7 +41,7 @@ import Testing
         try EmbeddedConnection.withServer { server in
             for (header, body) in bodiesByHeader {
                 try EmbeddedConnection.with(server) { caller in
-                    caller.send(http("POST /cgi-bin/media/upload", offer + [header]) + body)
+                    caller.send(http("POST /cgi-bin/media/upload", upgrade + [header]) + body)
                     if caller.router.completeRequestCount == 0 {
                         #expect(caller.takeReply()?.header("Connection") == "close", "\(header.debugDescription)")
                     } else {
@@ -148,9 +148,9 @@ import Testing
         let upload = "POST /cgi-bin/media/upload?type=file&sha256=1&access_token="
         let headers = ["Expect: 100-continue", "Content-Length: \(file.utf8.count)"]
         try await TestServer.withSimulatorAndToken { node, _ in
-            let stranger = try await node.connect()
-            stranger.write(http(upload + "guess", headers))
-            #expect(try await stranger.reply().errcode == 40001)
+            let unauthenticated = try await node.connect()
+            unauthenticated.write(http(upload + "guess", headers))
+            #expect(try await unauthenticated.reply().errcode == 40001)
 
             let client = try await node.connect()
             client.write(http(upload + "bot-key", headers))

@@ -30,7 +30,7 @@ import Testing
         http("GET /token", key: "shop-key", headers)
     }
 
-    private static let keepingTheConnection: [Sample] = [
+    private static let keepAliveSamples: [Sample] = [
         Sample(200, Requests.read),
         Sample(200, "\r\n\r\n\r\n" + Requests.read),
         Sample(200, http("HEAD /token", key: "shop-key")),
@@ -43,7 +43,7 @@ import Testing
         Sample(200, chunkedLogin + "0\r\nX-Empty:\r\n\r\n"),
     ]
 
-    private static let endingTheConnection: [Sample] = [
+    private static let closingSamples: [Sample] = [
         // The request ends keep-alive.
         Sample(200, http(login, upgrade, body: Requests.read)),
         Sample(200, http("GET /token", key: "shop-key", upgrade)),
@@ -98,7 +98,7 @@ import Testing
     @Test(arguments: [3, 100_000])
     func `an unusual request is framed correctly, however it is fragmented`(pieceSize: Int) async throws {
         try await TestServer.with { node in
-            for sample in Self.keepingTheConnection {
+            for sample in Self.keepAliveSamples {
                 let connection = try await node.connect()
                 var bytes = ByteBuffer(string: sample.request)
                 while let piece = bytes.readSlice(length: pieceSize) {
@@ -117,7 +117,7 @@ import Testing
 
     @Test func `nothing is served after a final or invalid request`() async throws {
         try await TestServer.with { node in
-            for sample in Self.endingTheConnection {
+            for sample in Self.closingSamples {
                 let connection = try await node.connect()
                 let reply = try await connection.ask(sample.request + Self.nextRequest)
                 #expect(reply.status == sample.status, sample.label)

@@ -68,8 +68,8 @@ import Testing
             let call = try await node.connect()
             call.write(http("POST \(TestServer.messageTarget)", ["Content-Length: 2"]))
             try await eventually("the call begins") { node.server.gateway.callsInFlight == 1 }
-            let strangers = try await node.connect(times: 10)
-            try await eventually("the flood is evicted") { strangers.count(where: \.isOpen) < 4 }
+            let flood = try await node.connect(times: 10)
+            try await eventually("the flood is evicted") { flood.count(where: \.isOpen) < 4 }
 
             let callsLeftAtShutdown = Task {
                 try await node.server.gateway.waitForCalls()

@@ -3,7 +3,7 @@ import Localization
 import Testing
 
 /// Error messages for invalid configurations.
-@Suite struct MistakeTests {
+@Suite struct ValidationTests {
     @Test func `every error is reported with its line number`() throws {
         let yaml = """
             apps:
