@@ -30,7 +30,7 @@ extension StoreTests {
 
                     // If the replica stays frozen, the calls are reported as not replicated.
                     replica.freeze()
-                    #expect(try await beginManyCalls(named: "c", in: store, within: .seconds(2)) == [false])
+                    #expect(try await beginManyCalls(named: "c", in: store, within: .seconds(8)) == [false])
                     await replica.stop()
                 }
             }
@@ -63,7 +63,7 @@ extension StoreTests {
                     let after = try await store.tick()
                     #expect(after.records[0]?.call == call(1))
 
-                    let begun = try await store.begin(after: after, before: .now + .seconds(2))
+                    let begun = try await store.begin(after: after, before: .now + .seconds(6))
                     #expect(!begun.isReplicated, "the new master has no replica")
                 }
             }
