@@ -118,7 +118,12 @@ import Testing
 
     @Test(arguments: [["X-Long: " + String(repeating: "x", count: 4000)], (0..<90).map { "X-\($0): x" }])
     func `only a quarter of the connections may hold a large head`(headers: [String]) async throws {
-        try await TestServer.with(limits: .connections(32)) { node in
+        // A timeout would close the connections too.
+        var limits = ConnectionLimits.connections(32)
+        limits.head = .seconds(3600)
+        limits.transfer = .seconds(3600)
+
+        try await TestServer.with(limits: limits) { node in
             let usual = try await node.connect(times: 8)
             let large = try await node.connect(times: 16)
             for connection in usual {
@@ -128,7 +133,7 @@ import Testing
                 connection.write(http("POST /login", headers + ["Content-Length: 100"]))
             }
 
-            try await eventually("the surplus is closed", within: .seconds(20)) { large.count(where: \.isOpen) <= 8 }
+            try await eventually("the surplus is closed") { large.count(where: \.isOpen) <= 8 }
             #expect(usual.allSatisfy { $0.isOpen })
         }
     }
