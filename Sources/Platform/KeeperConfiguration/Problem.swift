@@ -17,7 +17,7 @@ package struct Problem: Error, Sendable, Hashable, CustomStringConvertible {
         self.keyPath = keyPath
     }
 
-    /// Formats the problem as one line, such as `prod.yaml:14: apps[1].api: found "new"; allowed: stable, classic`.
+    /// Formats the problem as one line, such as `prod.yaml:14: apps[1].api: invalid value "new". Expected …`.
     package func text(in language: Language) -> String {
         "\(place): \(explanation.text(in: language))"
     }

@@ -37,7 +37,7 @@ import Testing
         try await withFiles { files in
             let configuration = try read(node(serving: "leaf"), in: files.folder)
 
-            expectOne(configuration.warnings, saying: "without its chain")
+            expectOne(configuration.warnings, saying: "chain is missing")
         }
     }
 
@@ -66,13 +66,13 @@ import Testing
 
             let configuration = try read(node(serving: "old", key: "old"), in: files.folder)
 
-            expectOne(configuration.warnings, saying: "renew it")
+            expectOne(configuration.warnings, saying: "Renew it")
         }
     }
 
     @Test func `a key that does not match the certificate is an error`() async throws {
         try await withFiles { files in
-            expectOne(mistakes(node(serving: "ca", key: "leaf"), in: files.folder), saying: "another certificate")
+            expectOne(mistakes(node(serving: "ca", key: "leaf"), in: files.folder), saying: "key does not match")
         }
     }
 
@@ -91,7 +91,7 @@ import Testing
             let arguments = ["pkey", "-in", files.leaf.keyPath, "-aes128", "-passout", "pass:1234", "-out", lockedKey]
             try await ProcessResult(running: "openssl", arguments).checked()
 
-            expectOne(mistakes(node(serving: "leaf", key: "locked"), in: files.folder), saying: "without a password")
+            expectOne(mistakes(node(serving: "leaf", key: "locked"), in: files.folder), saying: "an unencrypted")
         }
     }
 

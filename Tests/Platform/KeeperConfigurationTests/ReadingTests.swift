@@ -93,9 +93,9 @@ import Testing
 
     @Test(arguments: [
         ("node: { listen: '0.0.0.0:1' }", "unencrypted"),
-        ("node: { advertise: 'https://a' }", "listens with http://"),
-        ("wechat: { overlap: 5s }", "dead token"),
-        ("alarms: { webhook: { value: 'http://far/' } }", "use https://"),
+        ("node: { advertise: 'https://a' }", "serves http://"),
+        ("wechat: { overlap: 5s }", "invalid token"),
+        ("alarms: { webhook: { value: 'http://far/' } }", "Use https://"),
         (cluster("redis://far"), "cannot reach"),
     ])
     func `risky settings are warnings`(yaml: String, warning: String) throws {
@@ -130,7 +130,7 @@ import Testing
 
             let warnings = try Configuration(file: file, environment: oneApp).warnings
 
-            #expect(warnings.contains { $0.description.contains("every user can read") } == isReported)
+            #expect(warnings.contains { $0.description.contains("world-readable") } == isReported)
         }
     }
 

@@ -45,8 +45,8 @@ import Testing
         ("redis://:100%@h", "%25"),
         ("redis://p@h", "colon"),
         ("redis+sentinel://a", "master"),
-        ("redis://", "bad host"),
-        ("h:6379", "no redis://"),
+        ("redis://", "invalid host"),
+        ("h:6379", "does not start with redis://"),
     ])
     func `an invalid URL gets a specific error`(url: String, explanation: String) {
         expectOne(mistakes(cluster(url)), saying: explanation)

@@ -33,7 +33,7 @@ import Testing
             let example = String(block.trimmingPrefix("yaml\n"))
             for problem in mistakes(example, ["REDIS_PASSWORD": "p"]) {
                 let isShortenedDigest = problem.keyPath.hasSuffix(".sha256")
-                let isMissingFile = problem.description.contains("cannot be read")
+                let isMissingFile = problem.description.contains("cannot read the file")
                 #expect(isShortenedDigest || isMissingFile, "\(problem)")
             }
         }

@@ -18,8 +18,9 @@ import Testing
         let found = mistakes(yaml, ["WXKEEPER_LISTEN": "2130"])
 
         try #require(found.map(\.line) == [2, 3, 5, 6, 7, nil])
-        let misspelling =
-            #"wxkeeper.yaml:3: apps[0].api: found "stabel"; allowed: stable, classic; did you mean stable?"#
+        let misspelling = """
+            wxkeeper.yaml:3: apps[0].api: invalid value "stabel". Expected one of: stable, classic. Did you mean stable?
+            """
         #expect(found[1].description == misspelling)
         #expect(found[2].text(in: .chinese).hasSuffix("是不是想写 listen？"))
         #expect(found[5].source == "WXKEEPER_LISTEN")
@@ -36,14 +37,14 @@ import Testing
     @Test(arguments: [
         (cluster("redis://h", "redis-tls: {}"), "only with rediss://"),
         (cluster("redis://h") + "node: { listen: '0.0.0.0:1' }", "node.advertise"),
-        ("node: { state: /dev/null/x }", "folder"),
-        ("node: { public: '0.0.0.0:2130' }", "a port of its own"),
-        ("node: { id: '${NONE}' }", "unset variable NONE"),
+        ("node: { state: /dev/null/x }", "directory"),
+        ("node: { public: '0.0.0.0:2130' }", "a different port"),
+        ("node: { id: '${NONE}' }", "variable NONE is not set"),
         ("node:\n  id:a", "space after the colon"),
         ("node: {}\n---\nnode: {}", "second document"),
         ("wechat: { base-url: 'http://far' }", "https://"),
         ("wechat: { proxy: 'socks5://p:1' }", "http://"),
-        ("wechat: { ca: /dev/null }", "without a certificate"),
+        ("wechat: { ca: /dev/null }", "contains no certificate"),
         ("alarms: { webhook: { value: 'https://h' }, secret: { env: S } }", "dingtalk"),
     ])
     func `an error in a section is reported once`(yaml: String, explanation: String) {
@@ -51,8 +52,8 @@ import Testing
     }
 
     @Test(arguments: [
-        (cluster("redis://h") + app("publish: [seed, { key: WCH_access_token }]"), "same as in apps[0].publish[0]"),
-        (cluster("redis://h") + app("publish: [{ key: 'wxkeeper:x' }]"), "outside wxkeeper:"),
+        (cluster("redis://h") + app("publish: [seed, { key: WCH_access_token }]"), "conflicts with apps[0].publish[0]"),
+        (cluster("redis://h") + app("publish: [{ key: 'wxkeeper:x' }]"), "not matching wxkeeper:"),
         (app("publish: [seed]"), "only with cluster.redis"),
         (app("kind: wecom"), "corpid"),
         (app("callback: { token: { value: abc } }"), "aes-key"),
@@ -66,7 +67,7 @@ import Testing
         (app("js-domains: ['https://a.cn']"), "without https://"),
         (app("base-url: 'http://172.32.0.1'"), "private"),
         (app("base-url: 'http://10.0.0.1.example'"), "private"),
-        ("apps: [{ appid: wx1 }, { appid: wx1, secret: { env: S } }]", "same as in apps[0].appid"),
+        ("apps: [{ appid: wx1 }, { appid: wx1, secret: { env: S } }]", "conflicts with apps[0].appid"),
         ("apps: [{ appid: wx\u{212A}, secret: { env: S } }]", "letters"),
     ])
     func `an error in an app is reported once`(yaml: String, explanation: String) {
@@ -88,7 +89,7 @@ import Testing
         (client("can: [call], calls: ['/a/*']"), "without *"),
         (client("from: 10.0.0.1"), "a list"),
         (client("limits: { reads: 0/s }"), "1/s"),
-        (client("}, { id: b, apps: all, key: { env: S }"), "same as in clients[0].key"),
+        (client("}, { id: b, apps: all, key: { env: S }"), "conflicts with clients[0].key"),
         ("clients: [{ id: a, key: { env: S } }]", "appids, or all"),
         ("clients: [{ id: a, key: { env: S }, apps: [wx0123456789abcdef] }]", "wx0123456789abcdef"),
         ("clients: [{ id: a, key: { env: S, until: 2027-02-30 }, apps: all }]", "a date"),
@@ -103,7 +104,7 @@ import Testing
         (client("can: "), "1 to 100"),
         (client("from: []"), "1 to 100"),
         (client("from: "), "1 to 100"),
-        (client("from: [~]"), "found nothing"),
+        (client("from: [~]"), "missing value"),
         (client("limits: { calls: }"), "1/s"),
         (app("js-domains: []"), "1 to 100"),
         (app("js-domains: "), "1 to 100"),

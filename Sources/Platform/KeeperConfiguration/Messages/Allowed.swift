@@ -1,12 +1,23 @@
 import Basics
 package import Localization
 
-/// The values that a configuration setting accepts: the second half of `found …; allowed: …`.
+/// What a setting accepts, as the second sentence of a configuration error.
 package struct Allowed: Localizable, Sendable {
     private let phrase: Localized
 
+    /// Takes a noun phrase that follows "Expected".
     private init(en: Localized.Template, zh: Localized.Template) {
-        phrase = Localized(en: en, zh: zh)
+        let values = Localized(en: en, zh: zh)
+        phrase = Localized(en: "Expected \(values)", zh: "应为：\(values)")
+    }
+
+    private init(phrase: Localized) {
+        self.phrase = phrase
+    }
+
+    /// Takes a whole sentence, for a rule that is clearer as an instruction.
+    private static func advice(en: Localized.Template, zh: Localized.Template) -> Allowed {
+        Allowed(phrase: Localized(en: en, zh: zh))
     }
 
     package func text(in language: Language) -> String {
@@ -23,19 +34,28 @@ extension Allowed {
     )
 
     package static func documentSize(levels: Int, values: Int) -> Allowed {
-        Allowed(en: "\(levels) levels and \(values) values", zh: "最多 \(levels) 层、\(values) 个值")
+        Allowed(en: "at most \(levels) levels and \(values) values", zh: "最多 \(levels) 层、\(values) 个值")
     }
 
-    package static let valueWithoutAlias = Allowed(en: "the value itself", zh: "直接写出的值")
+    package static let valueWithoutAlias = Allowed.advice(en: "Write the value out in full", zh: "请直接写出值")
 
-    package static let utf8 = Allowed(en: "text in UTF-8, not GBK", zh: "UTF-8 编码的文本，不能是 GBK")
+    package static let utf8 = Allowed.advice(
+        en: "Save the file as UTF-8, not GBK",
+        zh: "请用 UTF-8 编码保存，不要用 GBK"
+    )
 
-    package static let plainSpace = Allowed(en: "a plain space, or nothing", zh: "半角空格，或者删掉")
+    package static let plainSpace = Allowed.advice(en: "Remove it or use an ASCII space", zh: "请删除，或改用半角空格")
 
     package static func ascii(_ character: Character) -> Allowed {
-        let ascii = Allowed(en: "the ASCII `\(String(character))`", zh: "半角的 `\(String(character))`")
+        let ascii = Allowed.advice(
+            en: "Use the ASCII `\(String(character))`",
+            zh: "请改用半角的 `\(String(character))`"
+        )
         guard character == ":" else { return ascii }
-        return Allowed(en: "\(ascii), and a space if it follows a key", zh: "\(ascii)，键名后的冒号还要跟一个空格")
+        return Allowed.advice(
+            en: "\(ascii), followed by a space if it ends a key",
+            zh: "\(ascii)，键名后的冒号还要跟一个空格"
+        )
     }
 
     // MARK: Sections and lists
@@ -53,25 +73,31 @@ extension Allowed {
     }
 
     package static let nameOfClient = Allowed(
-        en: "a name such as shop, and not a key or only dots",
+        en: "a name such as shop (not a client key, and not just dots)",
         zh: "shop 这样的名称，不能是密钥，也不能只有点号"
     )
 
-    package static let eachKeyOnce = Allowed(en: "each key once", zh: "每项只写一次")
+    package static let eachKeyOnce = Allowed.advice(en: "Each key may appear only once", zh: "每项只能写一次")
 
-    package static let eachValueOnce = Allowed(en: "each value once", zh: "互不相同的值")
+    package static let eachValueOnce = Allowed.advice(en: "Each value must be unique", zh: "请改用不同的值")
 
     package static func only(with setting: String) -> Allowed {
-        Allowed(en: "only with \(setting)", zh: "与 \(setting) 一起使用")
+        Allowed.advice(en: "It applies only with \(setting)", zh: "只能与 \(setting) 一起使用")
     }
 
-    package static let onlyInFile = Allowed(en: "only in the configuration file", zh: "写在配置文件里")
+    package static let onlyInFile = Allowed.advice(
+        en: "It can be set only in the configuration file",
+        zh: "只能写在配置文件里"
+    )
 
-    package static let nameInPath = Allowed(en: "the same, or leave it out", zh: "相同的名称，或者不填")
+    package static let nameInPath = Allowed.advice(
+        en: "Use the same name, or omit it",
+        zh: "请填写相同的名称，或者不填"
+    )
 
     // MARK: Plain values
 
-    package static let anyText = Allowed(en: "text", zh: "文本")
+    package static let anyText = Allowed(en: "a string", zh: "字符串")
 
     package static func text(maxBytes: Int) -> Allowed {
         Allowed(en: "at most \(maxBytes) bytes", zh: "最多 \(maxBytes) 字节")
@@ -85,9 +111,9 @@ extension Allowed {
     package static func oneOf(_ words: [String], insteadOf written: String) -> Allowed {
         let list = words.joined(separator: ", ")
         guard let closest = Suggestion.closest(to: written, among: words) else {
-            return Allowed(en: "\(list)", zh: "\(list)")
+            return Allowed(en: "one of: \(list)", zh: "\(list)")
         }
-        return Allowed(en: "\(list); did you mean \(closest)?", zh: "\(list)；是不是想写 \(closest)？")
+        return Allowed(en: "one of: \(list). Did you mean \(closest)?", zh: "\(list)；是不是想写 \(closest)？")
     }
 
     package static func duration(in range: ClosedRange<Duration>, orZero: Bool) -> Allowed {
@@ -108,9 +134,9 @@ extension Allowed {
 
     // MARK: Variables
 
-    package static let variableName = Allowed(en: "the name of a variable", zh: "环境变量名")
+    package static let variableName = Allowed(en: "the name of an environment variable", zh: "环境变量名")
 
-    package static let variableThatIsSet = Allowed(en: "a variable that is set", zh: "已设置的环境变量")
+    package static let variableThatIsSet = Allowed.advice(en: "Set it in wxkeeper's environment", zh: "请先设置该变量")
 
     package static let variableReference = Allowed(
         en: "${NAME}, or $${ for a literal ${",
@@ -119,7 +145,7 @@ extension Allowed {
 
     /// Adds that an environment variable can be used instead of the key.
     package func orVariable(_ name: String) -> Allowed {
-        Allowed(en: "\(self); or set \(name)", zh: "\(self)；也可以设置 \(name)")
+        Allowed.advice(en: "\(self). You can also set \(name)", zh: "\(self)；也可以设置 \(name)")
     }
 
     // MARK: Secrets
@@ -147,23 +173,26 @@ extension Allowed {
     // MARK: Files and certificates
 
     package static let readableFile = Allowed(
-        en: "the path of a readable file, absolute or relative to the configuration",
+        en: "the path of a readable file, absolute or relative to the configuration file",
         zh: "可读文件的路径，相对路径从配置文件所在目录算起"
     )
 
     package static let writableFolder = Allowed(
-        en: "a folder that this user can write or create",
+        en: "a directory that this user can write to or create",
         zh: "当前用户可以写入或创建的目录"
     )
 
-    package static let pemCertificates = Allowed(en: "certificates in PEM", zh: "PEM 格式的证书")
+    package static let pemCertificates = Allowed(en: "certificates in PEM format", zh: "PEM 格式的证书")
 
-    package static let pemPrivateKey = Allowed(en: "a key in PEM without a password", zh: "不带密码的 PEM 私钥")
+    package static let pemPrivateKey = Allowed(
+        en: "an unencrypted private key in PEM format",
+        zh: "不带密码的 PEM 私钥"
+    )
 
     package static let keyOfFirstCertificate = Allowed(en: "the key of the first certificate", zh: "第一张证书的私钥")
 
     package static let strongCertificate = Allowed(
-        en: "SHA-256 or better, and ECDSA or at least 2048 bits of RSA",
+        en: "a SHA-256 or stronger signature, and an ECDSA key or an RSA key of at least 2048 bits",
         zh: "SHA-256 及以上签名，ECDSA 或 2048 位以上的 RSA"
     )
 
@@ -181,7 +210,7 @@ extension Allowed {
 
     package static func advertisedURL(scheme: String) -> Allowed {
         Allowed(
-            en: "the URL at which other nodes reach this one, such as \(scheme)://10.0.0.11:2130",
+            en: "the URL that other nodes use to reach this one, such as \(scheme)://10.0.0.11:2130",
             zh: "其他节点访问本节点用的 URL，例如 \(scheme)://10.0.0.11:2130"
         )
     }
@@ -196,14 +225,14 @@ extension Allowed {
     package static let webhookURL = Allowed(en: "an https:// or http:// URL", zh: "https:// 或 http:// 开头的 URL")
 
     package static let pageURL = Allowed(
-        en: "the URL at which people open the status page, without a query, such as https://wxkeeper.example.com",
-        zh: "在浏览器里打开状态页的 URL，不带查询参数，例如 https://wxkeeper.example.com"
+        en: "the console's URL without a query string, such as https://wxkeeper.example.com",
+        zh: "控制台的访问地址，不带查询参数，例如 https://wxkeeper.example.com"
     )
 
     // MARK: The Redis URL
 
     package static let redisURL = Allowed(
-        en: "redis://[user:password@]host[:port][/db] or redis+sentinel://host,host,host/MASTER[/db]; rediss for TLS",
+        en: "redis://[user:password@]host[:port][/db] or redis+sentinel://host,host,host/MASTER[/db] (rediss for TLS)",
         zh: "redis://[用户名:密码@]主机[:端口][/库号] 或 redis+sentinel://主机,主机,主机/主节点名[/库号]；TLS 用 rediss"
     )
 
@@ -213,18 +242,18 @@ extension Allowed {
     )
 
     package static func redisDatabase(max: Int) -> Allowed {
-        Allowed(en: "one number from 0 to \(max)", zh: "0 到 \(max) 之间的一个数")
+        Allowed(en: "a single number from 0 to \(max)", zh: "0 到 \(max) 之间的一个数")
     }
 
-    package static let percentEncoding = Allowed(
-        en: "%25 for %, %2F for /, %23 for #, %3F for ?; or insert the password with ${NAME}",
-        zh: "% 写成 %25，/ 写成 %2F，# 写成 %23，? 写成 %3F；也可以用 ${NAME} 引用密码"
+    package static let percentEncoding = Allowed.advice(
+        en: "Write %25 for %, %2F for /, %23 for # and %3F for ?, or insert the password with ${NAME}",
+        zh: "请把 % 写成 %25，/ 写成 %2F，# 写成 %23，? 写成 %3F，或用 ${NAME} 引用密码"
     )
 
     // MARK: Apps
 
     package static let listOfApps = Allowed(
-        en: "a list of apps, or a client that can admin",
+        en: "a list of apps, unless a client has the admin permission",
         zh: "应用列表；有 admin 权限的客户端时可以不填"
     )
 
@@ -238,22 +267,25 @@ extension Allowed {
     )
 
     package static let wecomMirror = Allowed(
-        en: "for WeCom only { key: …, expires-key: … }",
+        en: "{ key: …, expires-key: … }, the only form supported for WeCom",
         zh: "{ key: …, expires-key: … }（企业微信只支持这种写法）"
     )
 
     package static func mirrorKey(maxLength: Int) -> Allowed {
         Allowed(
-            en: "up to \(maxLength) printable ASCII characters, outside wxkeeper:*",
+            en: "up to \(maxLength) printable ASCII characters, not matching wxkeeper:*",
             zh: "最多 \(maxLength) 个可见的 ASCII 字符，不能以 wxkeeper: 开头"
         )
     }
 
     // MARK: Clients
 
-    package static let keyOrKeys = Allowed(en: "key or keys", zh: "key 或 keys")
+    package static let keyOrKeys = Allowed.advice(en: "Use only one of them", zh: "只能保留一个")
 
-    package static let adminOfItsOwn = Allowed(en: "a separate client for that right", zh: "另建一个客户端来授予该权限")
+    package static let adminOfItsOwn = Allowed.advice(
+        en: "Create a separate client for that permission",
+        zh: "请另建一个客户端来授予该权限"
+    )
 
     package static let appidsOrAll = Allowed(en: "a list of appids, or all", zh: "appid 列表或 all")
 
@@ -277,7 +309,7 @@ extension Allowed {
         )
     }
 
-    package static let portOfItsOwn = Allowed(en: "a port of its own", zh: "单独的端口")
+    package static let portOfItsOwn = Allowed.advice(en: "Use a different port", zh: "请改用其他端口")
 
     package static let subscriberURL = Allowed(
         en: "an http:// or https:// URL, unless the subscriber has a client instead",
@@ -285,11 +317,16 @@ extension Allowed {
     )
 
     package static let addressInSubscriberNetworks = Allowed(
-        en: "a URL with an IP address in node.subscriber-networks; only the file may name other hosts",
+        en: """
+            a URL with an IP address in node.subscriber-networks. Other hosts can be set only in the configuration file
+            """,
         zh: "主机为 node.subscriber-networks 范围内 IP 地址的 URL；其他主机只能写在配置文件里"
     )
 
-    package static let oneThatReplies = Allowed(en: "one subscriber that replies", zh: "最多一个订阅方负责回复")
+    package static let oneThatReplies = Allowed.advice(
+        en: "Only one subscriber may reply",
+        zh: "只能有一个订阅方负责回复"
+    )
 
     package static func megabytes(in range: ClosedRange<Int>) -> Allowed {
         Allowed(

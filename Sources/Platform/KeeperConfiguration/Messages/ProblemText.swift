@@ -17,11 +17,11 @@ package struct ProblemText: Localizable, Hashable, Sendable {
 }
 
 extension ProblemText {
-    // MARK: Mistakes
+    // MARK: Errors
 
     /// The form of most configuration errors.
     package static func mismatch(found: Found, allowed: Allowed) -> ProblemText {
-        ProblemText(en: "found \(found); allowed: \(allowed)", zh: "\(found)；应为：\(allowed)")
+        ProblemText(en: "\(found). \(allowed)", zh: "\(found)；\(allowed)")
     }
 
     package static func unreadableConfiguration(reason: String) -> ProblemText {
@@ -29,7 +29,7 @@ extension ProblemText {
     }
 
     package static let missingVariable = ProblemText(
-        en: "not set; set it, or use --config FILE",
+        en: "not set. Set it, or use --config FILE",
         zh: "未设置；请设置该环境变量，或用 --config 指定配置文件"
     )
 
@@ -37,42 +37,42 @@ extension ProblemText {
 
     package static let plainCallbacks = ProblemText(
         en: """
-            in plain mode the signature does not cover the message, so whoever sees one push can forge others; \
-            choose safe mode in WeChat's console, and set aes-key
+            in plain mode the signature does not cover the message, so an attacker who captures one callback can forge \
+            others. Choose safe mode in WeChat's console and set aes-key
             """,
         zh: "明文模式的签名不校验消息内容，截获一次推送就能伪造消息；建议在微信后台改用安全模式，并配置 aes-key"
     )
 
     package static let publicConfiguration = ProblemText(
         en: """
-            every user can read the secrets in this file; \
-            chown it to the user that runs wxkeeper, then chmod 600 it
+            this file contains secrets and is world-readable. Use chown to give it to the user that runs wxkeeper, \
+            then chmod 600 it
             """,
         zh: "配置文件里有密钥，但所有用户都能读；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 600"
     )
 
     package static let publicSecretFile = ProblemText(
-        en: "every user can read this file; chown it to the user that runs wxkeeper, then chmod 400 it",
+        en: "this file is world-readable. Use chown to give it to the user that runs wxkeeper, then chmod 400 it",
         zh: "所有用户都能读这个文件；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 400"
     )
 
     package static let plaintextListener = ProblemText(
-        en: "keys and tokens cross the network unencrypted; set node.tls, or node.plaintext: true if you trust it",
+        en: "keys and tokens are sent unencrypted. Set node.tls, or node.plaintext: true if you trust the network",
         zh: "密钥和 token 会以明文传输；请配置 node.tls，内网可信时也可以设置 node.plaintext: true"
     )
 
     package static func plaintextWeChat(url: HTTPURL) -> ProblemText {
         ProblemText(
             en: """
-                secrets and tokens cross the network to \(verbatim: url.description) unencrypted; \
-                use https:// if that server offers it
+                secrets and tokens are sent to \(verbatim: url.description) unencrypted. Use https:// if that server \
+                supports it
                 """,
             zh: "AppSecret 和 token 会以明文发往 \(verbatim: url.description)；如果对方支持，请改用 https://"
         )
     }
 
     package static let plaintextWebhook = ProblemText(
-        en: "http:// reveals the webhook's key on the network; use https://",
+        en: "http:// sends the webhook's key unencrypted. Use https://",
         zh: "http:// 会明文传输 webhook 地址，建议改用 https://"
     )
 
@@ -80,29 +80,29 @@ extension ProblemText {
 
     package static func certificateExpires(lastDay: String) -> ProblemText {
         ProblemText(
-            en: "the certificate's last day is \(lastDay); renew it",
+            en: "the certificate is valid only until \(lastDay). Renew it",
             zh: "证书有效期到 \(lastDay) 为止，请更换"
         )
     }
 
     package static let certificateWithoutChain = ProblemText(
         en: """
-            the certificate comes without its chain, which most clients need; \
-            append the intermediate certificates (fullchain.pem)
+            the certificate chain is missing, and most clients need it. Append the intermediate certificates \
+            (fullchain.pem)
             """,
         zh: "缺少证书链，多数客户端会校验失败；请把中间证书追加到文件末尾（即 fullchain.pem）"
     )
 
     package static func advertisesOtherScheme(than scheme: String) -> ProblemText {
         ProblemText(
-            en: "this node listens with \(scheme)://, but the URL does not",
+            en: "this node serves \(scheme)://, but the URL has a different scheme",
             zh: "本节点监听的是 \(scheme)://，与此 URL 不一致"
         )
     }
 
     package static func advertisesLoopback(url: String) -> ProblemText {
         ProblemText(
-            en: "nodes on other machines cannot reach \(verbatim: url); set node.listen and node.advertise",
+            en: "nodes on other machines cannot reach \(verbatim: url). Set node.listen and node.advertise",
             zh: "其他机器上的节点访问不到 \(verbatim: url)；请设置 node.listen 和 node.advertise"
         )
     }
@@ -110,24 +110,24 @@ extension ProblemText {
     package static func overlapTooShort(_ overlap: Duration, repair: Duration) -> ProblemText {
         ProblemText(
             en: """
-                \(overlap.text) is shorter than a takeover and a repair (\(repair.text)), \
-                so callers may get a dead token; lower cluster.lease.ttl or wechat.timeout
+                \(overlap.text) is less than the time needed to fail over and replace a token (\(repair.text)), so \
+                callers may get an invalid token. Lower cluster.lease.ttl or wechat.timeout
                 """,
             zh: "\(overlap.text) 不够完成接管和修复（\(repair.text)），调用方可能拿到失效的 token；请调小 cluster.lease.ttl 或 wechat.timeout"
         )
     }
 
     package static let appidLooksLikeCorpID = ProblemText(
-        en: "this looks like a WeCom corpid; such an app needs kind: wecom and corpid in the configuration file",
+        en: "this looks like a WeCom corpid. WeCom apps need kind: wecom and corpid in the configuration file",
         zh: "这看起来是企业微信的 corpid；企业微信应用要在配置文件里填写 kind: wecom 和 corpid"
     )
 
     package static func unknownVariable(suggestion: String?) -> ProblemText {
         guard let suggestion else {
-            return ProblemText(en: "unknown variable; it is ignored", zh: "未知的环境变量，已忽略")
+            return ProblemText(en: "unknown variable (ignored)", zh: "未知的环境变量，已忽略")
         }
         return ProblemText(
-            en: "unknown variable; did you mean \(verbatim: suggestion)?",
+            en: "unknown variable. Did you mean \(verbatim: suggestion)?",
             zh: "未知的环境变量，是不是想写 \(verbatim: suggestion)？"
         )
     }

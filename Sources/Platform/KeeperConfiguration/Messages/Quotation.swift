@@ -12,7 +12,7 @@ package enum Quotation: Localizable {
         case .shown(let text):
             "\"\(text.printable())\""
         case .hidden(let length):
-            Localized(en: "\(length) characters (not shown)", zh: "***（\(length) 个字符）").text(in: language)
+            Localized(en: "*** (\(length) characters, not shown)", zh: "***（\(length) 个字符）").text(in: language)
         }
     }
 }
