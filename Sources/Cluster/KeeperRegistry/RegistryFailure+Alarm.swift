@@ -16,12 +16,11 @@ extension RegistryFailure {
                 code: "registry-out-of-sync",
                 severity: .critical,
                 summary: Localized(
-                    en: "node \(node) cannot exchange changes to apps and clients with Redis: \(error.message)",
+                    en: "node \(node) cannot sync app and client changes with Redis: \(error.message)",
                     zh: "节点 \(node) 无法通过 Redis 同步应用和客户端的变更：\(error.message)"
                 ),
                 advice: Localized(
-                    en:
-                        "run wxkeeper check --live on that node; until then, a key that is revoked may still work there",
+                    en: "run wxkeeper check --live on that node. Until this is fixed, it may still accept revoked keys",
                     zh: "请在该节点上运行 wxkeeper check --live。恢复之前，新吊销的密钥在该节点可能仍然有效"
                 )
             )
@@ -30,12 +29,17 @@ extension RegistryFailure {
                 code: "registry-unsaved",
                 severity: .warning,
                 summary: Localized(
-                    en: "node \(node) cannot save changes to apps and clients, and so takes none: \(error.diskMessage)",
+                    en: """
+                        node \(node) is rejecting app and client changes because it cannot save them: \
+                        \(error.diskMessage)
+                        """,
                     zh: "节点 \(node) 无法保存应用和客户端的变更，暂不受理修改：\(error.diskMessage)"
                 ),
                 advice: Localized(
-                    en:
-                        "repair its node.state; if it restarts without Redis before that, it forgets recent revocations",
+                    en: """
+                        fix its node.state directory. Until then, restarting the node while Redis is unavailable makes \
+                        recently revoked keys valid again
+                        """,
                     zh: "请修复该节点的 node.state 目录。修复之前，它如果在 Redis 不可用时重启，最近吊销的密钥会恢复有效"
                 ),
                 cause: error.diskMessage
@@ -45,11 +49,16 @@ extension RegistryFailure {
                 code: "registry-conflict",
                 severity: .warning,
                 summary: Localized(
-                    en: "\(item) was added at run time, but the file of node \(node) has the same name or publish key",
+                    en: """
+                        \(item) was added at run time, but an entry in the configuration file of node \(node) has the \
+                        same name or publish key
+                        """,
                     zh: "\(item) 是在线添加的，但节点 \(node) 的配置文件里有同名的项或相同的 publish 键"
                 ),
                 advice: Localized(
-                    en: "take it out of that file and reload; until then, that node goes by its file",
+                    en: """
+                        remove the entry from that file and reload. Until then, the file takes precedence on that node
+                        """,
                     zh: "请从该配置文件中删除后重新加载。在此之前，该节点以配置文件为准"
                 )
             )
@@ -58,7 +67,7 @@ extension RegistryFailure {
                 code: "registry-unusable",
                 severity: .critical,
                 summary: Localized(
-                    en: "node \(node) leaves out \(item), whose settings need a later version",
+                    en: "node \(node) is ignoring \(item) because its settings require a newer version",
                     zh: "节点 \(node) 版本过低，无法识别\(item) 的配置，已将其忽略"
                 ),
                 advice: Localized(en: "upgrade that node", zh: "请升级该节点")
@@ -73,15 +82,15 @@ extension Message {
             code: "registry-copy-unusable",
             severity: .critical,
             summary: Localized(
-                en: "cannot open \(verbatim: path), the copy of the apps and clients that were changed at run time",
+                en: "cannot open \(verbatim: path), which stores the apps and clients that were changed at run time",
                 zh: "无法打开 \(verbatim: path)，该文件保存着在线修改过的应用和客户端"
             ),
             advice: Localized(
                 en: """
-                    if cluster.secret or cluster.name has changed, put the old secret in cluster.previous-secret; \
-                    otherwise check the file's permissions, or restore it from a backup. \
-                    To leave a cluster, move the file away; unless another node supplies its entries, \
-                    its apps are lost and revoked keys work again
+                    if cluster.secret or cluster.name has changed, set cluster.previous-secret to the old secret. \
+                    Otherwise, check the file's permissions or restore it from a backup. To leave a cluster, move the \
+                    file elsewhere. Its apps are then lost and revoked keys become valid again, unless another node \
+                    has a copy
                     """,
                 zh: """
                     如果改过 cluster.secret 或 cluster.name，请把原来的密钥填入 cluster.previous-secret；\

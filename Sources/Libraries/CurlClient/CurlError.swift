@@ -44,5 +44,5 @@ extension CurlError {
     static let timedOutBeforeSending = CurlError(.deadline, "timed out before sending")
 
     /// Nothing was sent, and libcurl has dropped that connection, so the client retries.
-    static let staleConnection = CurlError(.connection, "the server has closed a kept connection")
+    static let staleConnection = CurlError(.connection, "the server closed the keep-alive connection")
 }

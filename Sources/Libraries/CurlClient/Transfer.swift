@@ -192,7 +192,7 @@ final class Transfer: @unchecked Sendable {
         }
 
         if let idleDeadline, let timeout = request.idleTimeout, now >= idleDeadline {
-            end(with: CurlError(.deadline, "silent for \(timeout.text)"))
+            end(with: CurlError(.deadline, "no data for \(timeout.text)"))
         }
 
         // A server that rejects an upload may respond early and stop reading, while libcurl would keep trying to send.
@@ -219,10 +219,10 @@ final class Transfer: @unchecked Sendable {
             end(with: CurlError(cause(of: code), describe(code)))
         } else if .now >= deadline {
             // libcurl's clock does not advance while the machine is suspended.
-            end(with: CurlError(.deadline, "the response came too late"))
+            end(with: CurlError(.deadline, "the response arrived after the deadline"))
         } else if !hasHead {
             // libcurl 7.88 reports success if the connection closes within the headers.
-            end(with: CurlError(.response, "the response ended within its headers"))
+            end(with: CurlError(.response, "the response headers are incomplete"))
         } else {
             end(with: nil)
         }

@@ -43,10 +43,10 @@ package struct ServerResources: Sendable {
 
 extension ServerResources: MetricsSource {
     package func addMetrics(to metrics: inout MetricsText) {
-        metrics.add("requests_rejected_total", "Requests refused, by HTTP status.", by: "status", log.rejectionCounts)
+        metrics.add("requests_rejected_total", "Rejected requests, by HTTP status.", by: "status", log.rejectionCounts)
         metrics.add("connections", "Open connections.", connections.count)
 
         let certificateSecondsLeft = tls.map { $0.identity.expiry - Date.now.unixSeconds }
-        metrics.add("certificate_ttl_seconds", "Time until node.tls expires.", certificateSecondsLeft)
+        metrics.add("certificate_ttl_seconds", "Time until the TLS certificate expires.", certificateSecondsLeft)
     }
 }

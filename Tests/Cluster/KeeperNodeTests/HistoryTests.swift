@@ -15,7 +15,7 @@ import WeChatSimulator
             let history = try await node.waitForHistory { $0.rotations.first?.outcome == .succeeded }
 
             #expect(history.rotations.map(\.errcode) == [nil, -1])
-            #expect(node.logCount("got no token") == 2)
+            #expect(node.logCount("failed to fetch a token") == 2)
         }
     }
 

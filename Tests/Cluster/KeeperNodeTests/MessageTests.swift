@@ -34,7 +34,7 @@ import WeChatAPI
         let message = ClusterAlarm.noToken(CredentialID(shop, ticket: .jsapi), nil).message
 
         #expect(message.text() == "no valid jsapi ticket")
-        #expect(message.advice()?.hasPrefix("getting one takes a few seconds") == true)
+        #expect(message.advice()?.hasPrefix("fetching one takes a few seconds") == true)
     }
 
     @Test func `a Redis error mentions stopped renewals only if it affects them`() {

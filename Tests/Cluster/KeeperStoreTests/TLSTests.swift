@@ -41,7 +41,7 @@ extension StoreTests {
         func `a certificate for another host is reported`(host: String, names: String) async throws {
             try await TLSServer.run(for: names) { server in
                 let message = try #require(await server.connectionError(host: host, using: server.trusted))
-                #expect(message.contains("for another name or address"))
+                #expect(message.contains("does not match the host name or address"))
                 #expect(message.contains("\(host):\(server.port)"))
             }
         }
@@ -49,7 +49,7 @@ extension StoreTests {
         @Test func `an expired certificate is reported`() async throws {
             try await TLSServer.run(isExpired: true) { server in
                 let message = try #require(await server.connectionError(using: server.trusted))
-                #expect(message.contains("its certificate has expired"))
+                #expect(message.contains("server certificate has expired"))
                 #expect(message.contains("127.0.0.1:\(server.port)"))
             }
         }
@@ -64,7 +64,7 @@ extension StoreTests {
         @Test func `an outdated TLS version is reported`() async throws {
             try await TLSServer.run(protocols: "TLSv1.1") { server in
                 let message = try #require(await server.connectionError(using: server.trusted))
-                #expect(message.contains("does not offer TLS 1.2"))
+                #expect(message.contains("does not support TLS 1.2"))
             }
         }
 

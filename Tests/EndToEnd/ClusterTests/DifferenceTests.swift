@@ -32,11 +32,15 @@ import WeChatSimulator
                     new: "3210456789abcdef0123",
                     finding: "client shop has different keys"
                 ),
-                Edit(old: "can: [read] }", new: "can: [read, operate] }", finding: "client shop has different rights"),
+                Edit(
+                    old: "can: [read] }",
+                    new: "can: [read, operate] }",
+                    finding: "client shop has different permissions"
+                ),
                 Edit(
                     old: "can: [read] }",
                     new: "can: [read], from: [10.0.0.0/8] }",
-                    finding: "client shop has different rights"
+                    finding: "client shop has different permissions"
                 ),
                 Edit(
                     old: cluster.plan.apps[0].secret,
@@ -106,7 +110,7 @@ import WeChatSimulator
             let oldPass = try #require(login["access_token"])
 
             try cluster.reload(replacing: "wwfirst", with: "wwsecond")
-            try await eventually(node, shows: "does not know this appid or corpid")
+            try await eventually(node, shows: "does not recognize this appid or corpid")
 
             let read = try await node.get("/token?appid=\(office)")
             #expect(read.status == 503)

@@ -59,8 +59,8 @@ import WeChatSimulator
             #expect(reply.status == 200)
             #expect(try await reply["leader"] == cluster.leader(after: leader).name)
 
-            try await eventually(follower.http, shows: "lab ordered a step-down", at: "/history")
-            #expect(try await follower.http.get("/history").text.ranges(of: "ordered a step-down").count == 1)
+            try await eventually(follower.http, shows: "lab requested a step-down", at: "/history")
+            #expect(try await follower.http.get("/history").text.ranges(of: "requested a step-down").count == 1)
         }
     }
 

@@ -22,7 +22,7 @@ import WeChatSimulator
             // Stable and WeCom tokens can still be replaced, and a classic one cannot.
             let stableToken = try await cluster.replaceTokenWithoutRedis(of: stable)
             try await cluster.replaceTokenWithoutRedis(of: office)
-            try await eventually(follower.http, shows: "the classic token ends in")
+            try await eventually(follower.http, shows: "the classic token expires in")
             let classicReport = try await follower.http.report(cluster.wechat.token(of: classic), of: classic)
             #expect(classicReport.status == 503)
 

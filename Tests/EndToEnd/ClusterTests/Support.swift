@@ -63,7 +63,7 @@ func eventually(_ client: LabClient, shows text: String, at target: String = "/s
 
 extension Cluster {
     /// How often a node has become the leader.
-    var terms: Int { nodes.map(\.log).joined().ranges(of: "took the lease").count }
+    var terms: Int { nodes.map(\.log).joined().ranges(of: "acquired the lease").count }
 
     /// The text of the alarms that have arrived since ``collectAlarms()``, each as often as it arrived.
     var alarms: String {

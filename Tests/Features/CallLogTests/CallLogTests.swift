@@ -215,7 +215,7 @@ import Testing
             #expect(try await node.get(target, key: "shop-key").status == 403)
             let reply = try await node.get(target, key: "watcher-key")
             #expect(reply.status == 503)
-            #expect(reply.errmsg.contains("cannot use /nonexistent"))
+            #expect(reply.errmsg.contains("cannot read or write /nonexistent"))
         }
     }
 }

@@ -51,7 +51,7 @@ struct CurlClientTests {
             request.idleTimeout = .milliseconds(100)
 
             let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
-            #expect(error?.description == "silent for 100ms")
+            #expect(error?.description == "no data for 100ms")
         }
     }
 

@@ -136,7 +136,7 @@ import Testing
         #expect(response == "HTTP 200, errcode 310000 (bad webhook <redacted> <redacted> <redacted>)")
     }
 
-    @Test(arguments: zip(["wecom", "dingtalk", "feishu", "json"], ["状态页：", "状态页：", "状态页：", "Status page: "]))
+    @Test(arguments: zip(["wecom", "dingtalk", "feishu", "json"], ["控制台：", "控制台：", "控制台：", "Console: "]))
     func `chat formats default to Chinese, and all link to the console`(format: String, label: String) throws {
         let formatter = try makeWebhook("format: \(format)").formatter
 

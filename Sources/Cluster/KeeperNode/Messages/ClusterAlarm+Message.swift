@@ -19,13 +19,13 @@ extension ClusterAlarm {
                 code: "redis-foreign-data",
                 severity: .warning,
                 summary: Localized(
-                    en: "Redis holds data that no node of this cluster wrote",
+                    en: "Redis contains data that was not written by this cluster",
                     zh: "Redis 中存在非本集群写入的数据"
                 ),
                 advice: Localized(
                     en: """
-                        check that all nodes with this cluster.name have the same cluster.secret; \
-                        if so, change the Redis password
+                        check that all nodes with this cluster.name have the same cluster.secret. If they do, change \
+                        the Redis password
                         """,
                     zh: "请确认 cluster.name 相同的节点都使用同一个 cluster.secret；如果确认无误，请更换 Redis 密码"
                 )
@@ -48,7 +48,7 @@ extension ClusterAlarm {
                 code: "duplicate-node-name",
                 severity: .warning,
                 summary: Localized(
-                    en: "another node, at \(address), has the same name as this one",
+                    en: "the node at \(address) has the same name as this one",
                     zh: "\(address) 上的节点与本节点重名"
                 ),
                 advice: Localized(en: "give each node its own node.id", zh: "请为每个节点设置不同的 node.id")
@@ -60,7 +60,7 @@ extension ClusterAlarm {
                 code: "more-differences",
                 severity: .warning,
                 summary: Localized(
-                    en: "the nodes' configurations have further differences (\(count))",
+                    en: "the nodes' configurations have more differences (\(count))",
                     zh: "各节点的配置另有 \(count) 处不一致"
                 ),
                 advice: Localized(
@@ -79,7 +79,7 @@ extension ClusterAlarm {
                     zh: "节点 \(node) 已失联 \(silence)"
                 ),
                 advice: Localized(
-                    en: "start wxkeeper there; if it is running, check its network and its cluster.redis",
+                    en: "start wxkeeper on that node. If it is already running, check its network and cluster.redis",
                     zh: "如果进程已退出，请重新启动；如果仍在运行，请检查该节点的网络和 cluster.redis 配置"
                 )
             )
@@ -90,14 +90,14 @@ extension ClusterAlarm {
                 code: "classic-expiring",
                 severity: .critical,
                 summary: Localized(
-                    en: "the classic token ends in \(timeLeft), and cannot be renewed without Redis",
+                    en: "the classic token expires in \(timeLeft) and cannot be renewed without Redis",
                     zh: "普通版 token 还有 \(timeLeft)过期，Redis 恢复前无法刷新"
                 ),
                 advice: Localized(
                     en: """
-                        bring Redis back before then, and do not restart wxkeeper meanwhile; \
-                        a node that restarts has no classic token; \
-                        if Redis will take longer, switch the app to api: stable and reload every node
+                        restore Redis before then, and do not restart wxkeeper in the meantime. A node loses its \
+                        classic tokens when it restarts. If Redis will be down for longer, switch the app to api: \
+                        stable and reload every node
                         """,
                     zh: """
                         请在过期前恢复 Redis，在此之前不要重启 wxkeeper。节点重启后会丢失普通版 token。\
@@ -126,8 +126,8 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    getting one takes a few seconds, or up to a minute if the last one ended early; \
-                    if this lasts, check the leader's log
+                    fetching one takes a few seconds, or up to a minute if the previous one was invalidated early. If \
+                    this persists, check the leader's log
                     """,
                 zh: "通常几秒内就能获取到，token 提前失效时最多等一分钟；如果一直没有，请查看 leader 的日志"
             ),
@@ -148,14 +148,14 @@ extension Message {
         code: "external-rotation",
         severity: .warning,
         summary: Localized(
-            en: "the token ended early, probably because another program fetches tokens for this app",
+            en: "the token was invalidated early, probably because another program fetches tokens for this app",
             zh: "token 提前失效，可能有其他程序也在获取这个应用的 token"
         ),
         advice: Localized(
             en: """
-                search your code for this appid, and switch that program to wxkeeper; \
-                also check that all nodes have the same cluster.redis, database number included; \
-                ignore this alarm if the AppSecret was just reset
+                search your code for this appid, and switch that program to wxkeeper. Also check that all nodes have \
+                the same cluster.redis, including the database number. Ignore this alarm if the AppSecret was just \
+                reset
                 """,
             zh: """
                 请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。\
@@ -169,13 +169,13 @@ extension Message {
         code: "external-rotation.single",
         severity: .warning,
         summary: Localized(
-            en: "the token ended early, probably because another program fetches tokens for this app",
+            en: "the token was invalidated early, probably because another program fetches tokens for this app",
             zh: "token 提前失效，可能有其他程序也在获取这个应用的 token"
         ),
         advice: Localized(
             en: """
-                search your code for this appid, and switch that program to wxkeeper; \
-                ignore this alarm if the AppSecret was just reset
+                search your code for this appid, and switch that program to wxkeeper. Ignore this alarm if the \
+                AppSecret was just reset
                 """,
             zh: """
                 请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。\

@@ -20,7 +20,7 @@ extension Difference.Kind {
                     zh: "应用 \(item.name) 的 AppSecret 在节点 \(here) 和 \(there) 上不一致"
                 ),
                 advice: Localized(
-                    en: "put the current AppSecret on every node, then reload (systemctl reload wxkeeper)",
+                    en: "set the current AppSecret on every node, then reload (systemctl reload wxkeeper)",
                     zh: "请在所有节点上填写最新的 AppSecret，然后重新加载（systemctl reload wxkeeper）"
                 )
             )
@@ -47,8 +47,8 @@ extension Difference.Kind {
                 ),
                 advice: Localized(
                     en: """
-                        give it the same keys on every node, then reload (systemctl reload wxkeeper); \
-                        an old key works as long as any node lists it
+                        configure the same keys on every node, then reload (systemctl reload wxkeeper). An old key \
+                        stays valid as long as any node lists it
                         """,
                     zh: """
                         请在所有节点上配置相同的密钥，然后重新加载（systemctl reload wxkeeper）。\
@@ -61,13 +61,13 @@ extension Difference.Kind {
                 code: "clients-differ.permissions",
                 severity: .warning,
                 summary: Localized(
-                    en: "client \(client) has different rights on node \(here) than on \(there)",
+                    en: "client \(client) has different permissions on node \(here) than on \(there)",
                     zh: "客户端 \(client) 的权限在节点 \(here) 和 \(there) 上不一致"
                 ),
                 advice: Localized(
                     en: """
-                        give it the same can, apps, calls and from on every node, \
-                        then reload (systemctl reload wxkeeper)
+                        configure the same "can", "apps", "calls" and "from" lists on every node, then reload \
+                        (systemctl reload wxkeeper)
                         """,
                     zh: "请统一各节点上该客户端的 can、apps、calls 和 from，然后重新加载（systemctl reload wxkeeper）"
                 )
@@ -81,7 +81,7 @@ extension Difference.Kind {
                     zh: "客户端 \(client) 的限流配置在节点 \(here) 和 \(there) 上不一致"
                 ),
                 advice: Localized(
-                    en: "give it the same limits on every node, then reload (systemctl reload wxkeeper)",
+                    en: "configure the same limits on every node, then reload (systemctl reload wxkeeper)",
                     zh: "请统一各节点上该客户端的 limits，然后重新加载（systemctl reload wxkeeper）"
                 )
             )
@@ -95,7 +95,7 @@ extension Difference.Kind {
                 ),
                 advice: Localized(
                     en: """
-                        compare their configuration files; also check node.advertise and the firewall between the nodes
+                        compare their configuration files. Also check node.advertise and the firewall between the nodes
                         """,
                     zh: "请比对各节点的配置文件。另请检查 node.advertise 和节点之间的防火墙"
                 )
@@ -117,8 +117,8 @@ extension Inventory.Item {
                 ),
                 advice: Localized(
                     en: """
-                        give all nodes the same apps, then reload (systemctl reload wxkeeper); \
-                        only the leader's apps are renewed
+                        configure the same apps on every node, then reload (systemctl reload wxkeeper). Tokens are \
+                        renewed only for apps that are configured on the leader
                         """,
                     zh: """
                         请统一各节点的 apps，然后重新加载（systemctl reload wxkeeper）。\
@@ -136,8 +136,8 @@ extension Inventory.Item {
                 ),
                 advice: Localized(
                     en: """
-                        give all nodes the same clients, then reload (systemctl reload wxkeeper); \
-                        a removed client's key works as long as any node lists it
+                        configure the same clients on every node, then reload (systemctl reload wxkeeper). A removed \
+                        client's key stays valid as long as any node lists it
                         """,
                     zh: """
                         请统一各节点的 clients，然后重新加载（systemctl reload wxkeeper）。\

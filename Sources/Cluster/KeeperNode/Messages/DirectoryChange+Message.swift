@@ -14,12 +14,12 @@ extension DirectoryChange {
             )
         case .rotatedKey(let id, grace: .zero):
             Localized(
-                en: "\(author) rotated the key of client \(id), and ended the old one at once",
+                en: "\(author) rotated the key of client \(id) and revoked the old key immediately",
                 zh: "\(author) 更换了客户端 \(id) 的密钥，旧密钥立即失效"
             )
         case .rotatedKey(let id, let grace):
             Localized(
-                en: "\(author) rotated the key of client \(id); the old one works for \(grace)",
+                en: "\(author) rotated the key of client \(id) with a grace period of \(grace)",
                 zh: "\(author) 更换了客户端 \(id) 的密钥，旧密钥 \(grace)后失效"
             )
         case .revokedClient(let id):

@@ -10,7 +10,7 @@ extension HistoryEvent {
             Message(
                 code: "took-lease",
                 severity: .info,
-                summary: Localized(en: "took the lease", zh: "成为 leader")
+                summary: Localized(en: "acquired the lease", zh: "成为 leader")
             )
         case .resigned:
             Message(
@@ -38,7 +38,7 @@ extension HistoryEvent {
                 code: "fetch-failed",
                 severity: .warning,
                 summary: Localized(
-                    en: "got no \(app.noun), next attempt in \(wait): \(failure.message)",
+                    en: "failed to fetch a \(app.noun), retrying in \(wait): \(failure.message)",
                     zh: "获取 \(app.noun) 失败，\(wait)后重试：\(failure.message)"
                 ),
                 cause: failure.message
@@ -58,7 +58,7 @@ extension HistoryEvent {
             Message(
                 code: "refresh-forced",
                 severity: .info,
-                summary: Localized(en: "\(client) ordered a refresh", zh: "\(client) 发起了手动刷新")
+                summary: Localized(en: "\(client) forced a refresh", zh: "\(client) 发起了手动刷新")
             )
         case .changed(let change, let author):
             Message(code: "changed", severity: .info, summary: change.summary(by: author))
@@ -67,7 +67,7 @@ extension HistoryEvent {
                 code: "may-have-changed",
                 severity: .warning,
                 summary: Localized(
-                    en: "unconfirmed, but possibly in force: \(change.summary(by: author))",
+                    en: "unconfirmed, but may have taken effect: \(change.summary(by: author))",
                     zh: "未能确认，可能已生效：\(change.summary(by: author))"
                 )
             )
@@ -75,7 +75,7 @@ extension HistoryEvent {
             Message(
                 code: "step-down-requested",
                 severity: .info,
-                summary: Localized(en: "\(client) ordered a step-down", zh: "\(client) 发起了 leader 切换")
+                summary: Localized(en: "\(client) requested a step-down", zh: "\(client) 发起了 leader 切换")
             )
         }
     }
@@ -111,12 +111,12 @@ extension Notice.Resignation {
         case .leaving:
             Message.shuttingDown.summary
         case .requested:
-            Localized(en: "an operator asked", zh: "手动切换 leader")
+            Localized(en: "requested by an operator", zh: "手动切换 leader")
         case .cannotReachWeChat:
-            Localized(en: "the node cannot reach WeChat, or its address is refused", zh: "该节点调用微信接口失败")
+            Localized(en: "the node cannot reach WeChat, or its IP address was rejected", zh: "该节点调用微信接口失败")
         case .secretRefused:
             Localized(
-                en: "WeChat refuses its AppSecret, and another node has a different one",
+                en: "WeChat rejected the node's AppSecret, and another node has a different one",
                 zh: "该节点的 AppSecret 被微信拒绝，而其他节点配置的 AppSecret 不同"
             )
         }
@@ -127,21 +127,21 @@ extension FetchCause {
     fileprivate var reason: Localized {
         switch self {
         case .missing:
-            Localized(en: "there was none", zh: "无可用 token 时触发")
+            Localized(en: "none was available", zh: "无可用 token 时触发")
         case .due:
             Localized(en: "renewal was due", zh: "定时刷新")
         case .doubt:
-            Localized(en: "the previous one was in doubt", zh: "无法确认原 token 是否有效")
+            Localized(en: "the previous one could not be verified", zh: "无法确认原 token 是否有效")
         case .diedEarly:
-            Localized(en: "the previous one ended early", zh: "原 token 提前失效")
+            Localized(en: "the previous one was invalidated early", zh: "原 token 提前失效")
         case .invalid:
-            Localized(en: "the previous one counted as invalid", zh: "原 token 被判定为失效")
+            Localized(en: "the previous one was considered invalid", zh: "原 token 被判定为失效")
         case .forced:
-            Localized(en: "an operator asked", zh: "手动刷新")
+            Localized(en: "requested by an operator", zh: "手动刷新")
         case .watch:
             Localized(en: "routine check", zh: "定时校验 token")
         case .reconcile:
-            Localized(en: "confirming what was fetched without Redis", zh: "核对 Redis 故障期间获取的 token")
+            Localized(en: "verifying a token fetched during a Redis outage", zh: "核对 Redis 故障期间获取的 token")
         }
     }
 }

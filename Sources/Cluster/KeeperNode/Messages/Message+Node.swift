@@ -11,7 +11,7 @@ extension Message {
             code: "follows",
             severity: .info,
             summary: Localized(
-                en: "follows \(leader.name) at \(leader.address)",
+                en: "following leader \(leader.name) at \(leader.address)",
                 zh: "当前 leader 是 \(leader.name)（\(leader.address)）"
             )
         )
@@ -22,7 +22,7 @@ extension Message {
             code: "forward-failed",
             severity: .warning,
             summary: Localized(
-                en: "cannot ask node \(peer.name) at \(peer.address): \(error)",
+                en: "request to node \(peer.name) at \(peer.address) failed: \(error)",
                 zh: "请求节点 \(peer.name)（\(peer.address)）失败：\(error)"
             ),
             advice: Localized(
@@ -37,11 +37,14 @@ extension Message {
     package static let foundDead = Message(
         code: "found-dead",
         severity: .warning,
-        summary: Localized(en: "WeChat no longer accepts a token that was in doubt", zh: "经核实，该 token 已失效"),
+        summary: Localized(
+            en: "a check confirmed that WeChat no longer accepts the token",
+            zh: "经核实，该 token 已失效"
+        ),
         advice: Localized(
             en: """
-                if it is not replaced within a minute, check that Redis evicts no keys and that nobody else writes to \
-                ours
+                if it is not replaced within a minute, check whether Redis is evicting keys or another program is \
+                writing to wxkeeper's keys
                 """,
             zh: "如果一分钟内没有换新，请检查 Redis 是否在淘汰键，以及是否有其他程序改写了 wxkeeper 的键"
         )
@@ -52,7 +55,7 @@ extension Message {
             code: "restored",
             severity: .info,
             summary: Localized(
-                en: "wrote back a \(app.noun) that storage had lost",
+                en: "restored a \(app.noun) that was missing from storage",
                 zh: "已补写存储中丢失的 \(app.noun)"
             )
         )
@@ -69,7 +72,7 @@ extension Message {
                 zh: "连不上 Redis\(optional: cause, prefix: "（", suffix: "）")"
             ),
             advice: Localized(
-                en: "bring Redis back; check its process and the network",
+                en: "restore Redis. Check the Redis process and the network",
                 zh: "请尽快恢复 Redis。重点检查 Redis 进程和网络"
             ),
             consequence: .renewalHalted,
@@ -80,14 +83,14 @@ extension Message {
     package static let storeRecovered = Message(
         code: "store-recovered",
         severity: .info,
-        summary: Localized(en: "storage works again", zh: "存储已恢复")
+        summary: Localized(en: "storage has recovered", zh: "存储已恢复")
     )
 
     package static let redisReplaced = Message(
         code: "redis-replaced",
         severity: .warning,
         summary: Localized(
-            en: "Redis was restarted, emptied or replaced; lost tokens will be restored",
+            en: "Redis was restarted, flushed or replaced, and any lost tokens will be restored",
             zh: "Redis 发生了重启、清空或切换，丢失的 token 会自动补写"
         ),
         advice: Localized(
@@ -112,7 +115,7 @@ extension Message {
             code: "mirror-write-failed",
             severity: .warning,
             summary: Localized(
-                en: "cannot write every key under apps[].publish: \(cause)",
+                en: "cannot write some of the keys in apps[].publish: \(cause)",
                 zh: "apps[].publish 中有 key 写入失败：\(cause)"
             ),
             cause: cause
@@ -123,11 +126,11 @@ extension Message {
         code: "in-doubt",
         severity: .warning,
         summary: Localized(
-            en: "the token may no longer work, and is about to be replaced",
+            en: "the token may be invalid and is about to be replaced",
             zh: "token 可能已失效，即将重新获取"
         ),
         advice: Localized(
-            en: "wait a minute; if this lasts, check the leader's log",
+            en: "wait a minute. If this persists, check the leader's log",
             zh: "通常一分钟内自动恢复；如果没有恢复，请查看 leader 的日志"
         )
     )
@@ -137,7 +140,7 @@ extension Message {
             code: "node-cannot-reach-wechat",
             severity: .warning,
             summary: Localized(
-                en: "node \(node) recently could not reach WeChat, or its IP address was refused",
+                en: "node \(node) recently failed to reach WeChat, or its IP address was rejected",
                 zh: "节点 \(node) 刚才连不上微信，或出口 IP 被拒绝"
             ),
             advice: Localized(

@@ -26,7 +26,7 @@ extension NodeHealth.ReasonNotReady {
                     zh: "本节点还没有加载已保存的 token"
                 ),
                 advice: Localized(
-                    en: "if this lasts, run wxkeeper check --live",
+                    en: "if this persists, run wxkeeper check --live",
                     zh: "如果长时间未恢复，请运行 wxkeeper check --live"
                 )
             )
@@ -42,14 +42,14 @@ extension NodeHealth.ReasonNotReady {
                 code: "not-ready.no-valid-token",
                 severity: .critical,
                 summary: Localized(en: "no app has a valid token", zh: "所有应用都没有可用的 token"),
-                advice: Localized(en: "the status page shows the reason for each app", zh: "具体原因见状态页")
+                advice: Localized(en: "the console shows the reason for each app", zh: "具体原因见控制台")
             )
         case .outOfSync:
             Message(
                 code: "not-ready.out-of-sync",
                 severity: .critical,
                 summary: Localized(
-                    en: "this node is cut off from the cluster and cannot confirm that its tokens work",
+                    en: "this node is cut off from the cluster and cannot confirm that its tokens are valid",
                     zh: "本节点已脱离集群，无法确认 token 是否有效"
                 ),
                 advice: Localized(en: "restore its connection to Redis", zh: "请恢复它与 Redis 的连接")

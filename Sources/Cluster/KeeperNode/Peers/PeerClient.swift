@@ -27,7 +27,9 @@ struct PeerClient: Sendable {
     /// Forwards a refresh, with a timeout of `Forward.timeout` per attempt.
     func send(_ forward: Forward) async throws(Message) -> RefreshResponse {
         let reply = try await ask(.refresh(forward.request), of: forward.node, timeout: forward.timeout)
-        guard case .answer(let answer) = reply else { throw .forwardFailed(to: forward.node, error: "wrong reply") }
+        guard case .answer(let answer) = reply else {
+            throw .forwardFailed(to: forward.node, error: "unexpected response")
+        }
         return answer
     }
 
@@ -37,7 +39,9 @@ struct PeerClient: Sendable {
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
         let timeout = NodeService.stepDownTimeout + Schedule.answerWait
         let reply = try await ask(.stepDown(client: client), of: leader, timeout: timeout)
-        guard case .stepDown(let outcome) = reply else { throw .forwardFailed(to: leader, error: "wrong reply") }
+        guard case .stepDown(let outcome) = reply else {
+            throw .forwardFailed(to: leader, error: "unexpected response")
+        }
         return outcome
     }
 
@@ -91,16 +95,16 @@ struct PeerClient: Sendable {
             else {
                 let error =
                     response.status == 200
-                    ? "the reply is not encrypted with our cluster.secret" : "HTTP \(response.status)"
+                    ? "the response is not encrypted with this node's cluster.secret" : "HTTP \(response.status)"
                 throw .forwardFailed(to: node, error: error)
             }
             switch reply {
             case .answer, .inventory, .inventoryDigest, .stepDown, .caughtUp: return reply
             case .wrongTime(let correctTime): theirTime = correctTime
-            case .wrongRecipient: throw .forwardFailed(to: node, error: "another process has its address now")
+            case .wrongRecipient: throw .forwardFailed(to: node, error: "another process is now using its address")
             }
         }
-        throw .forwardFailed(to: node, error: "the node keeps rejecting the time of our request")
+        throw .forwardFailed(to: node, error: "the node keeps rejecting the request's timestamp")
     }
 
     private func post(_ request: PeerRequest, to node: Member, timeout: Duration) async throws(Message) -> CurlResponse

@@ -7,7 +7,10 @@ extension Message {
             code: "state-damaged",
             severity: .warning,
             summary: Localized(
-                en: "the state file in \(path) is damaged or sealed with another secret; starting without tokens",
+                en: """
+                    starting without tokens because the state file in \(path) is corrupt or was encrypted with a \
+                    different secret
+                    """,
                 zh: "\(path) 中的状态文件已损坏或密钥不匹配，将重新获取 token"
             )
         )
@@ -26,7 +29,7 @@ extension Message {
             code: "redis-evicts",
             severity: .warning,
             summary: Localized(
-                en: "Redis may evict our keys under maxmemory-policy \(policy)",
+                en: "Redis may evict wxkeeper's keys under maxmemory-policy \(policy)",
                 zh: "Redis 的淘汰策略是 \(policy)，token 可能被淘汰"
             ),
             advice: Localized(en: "set maxmemory-policy noeviction", zh: "请把 maxmemory-policy 设为 noeviction")
@@ -38,13 +41,13 @@ extension Message {
         severity: .warning,
         summary: Localized(
             en: """
-                Redis is out of memory; to make room for tokens, this node deletes the call log and the event queues \
-                there, and writes neither for ten minutes
+                Redis is out of memory. To make room for tokens, this node is deleting the call log and the event \
+                queues from Redis and will not write to them for ten minutes
                 """,
             zh: "Redis 内存已满。为保证 token 可用，本节点将删除 Redis 中的调用记录和事件队列，并暂停写入 10 分钟"
         ),
         advice: Localized(
-            en: "raise maxmemory or lower cluster.redis-budget; if INFO is denied, restart the nodes afterwards",
+            en: "raise maxmemory or lower cluster.redis-budget. If INFO is disabled, restart the nodes afterwards",
             zh: "请调大 maxmemory 或调小 cluster.redis-budget；如果禁用了 INFO，调整后还需要重启节点"
         )
     )
@@ -54,8 +57,8 @@ extension Message {
         severity: .warning,
         summary: Localized(
             en: """
-                Redis does not identify itself, so reconnecting delays rotations and a failover behind a proxy can go \
-                unnoticed
+                cannot identify the Redis instance, so renewals pause after a reconnect and a failover behind a proxy \
+                may go undetected
                 """,
             zh: "无法识别 Redis 实例，重连后会暂停刷新几秒，也可能发现不了代理后面的主从切换"
         ),

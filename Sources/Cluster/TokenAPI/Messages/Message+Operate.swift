@@ -6,10 +6,10 @@ extension Message {
     package static let stepDownNoLeader = Message(
         code: "step-down.no-leader",
         severity: .info,
-        summary: Localized(en: "no node leads at the moment, so none can step down", zh: "当前没有 leader，无法切换"),
+        summary: Localized(en: "there is currently no leader to step down", zh: "当前没有 leader，无法切换"),
         advice: Localized(
-            en: "check the status page; while Redis is away, there is no leader",
-            zh: "请查看状态页。Redis 故障期间没有 leader"
+            en: "check the console. There is no leader while Redis is unavailable",
+            zh: "请查看控制台。Redis 故障期间没有 leader"
         )
     )
 
@@ -18,10 +18,10 @@ extension Message {
             code: "step-down.leader-changed",
             severity: .info,
             summary: Localized(
-                en: "nothing was done, because node \(leader) has just taken over",
+                en: "the step-down was skipped because node \(leader) has just taken over",
                 zh: "leader 刚刚已切换到节点 \(leader)，本次操作未执行"
             ),
-            advice: Localized(en: "ask again if that node should step down too", zh: "如果还要切换，请再试一次")
+            advice: Localized(en: "try again if that node should step down too", zh: "如果还要切换，请再试一次")
         )
     }
 
@@ -30,7 +30,7 @@ extension Message {
             code: "step-down.no-response",
             severity: .info,
             summary: Localized(
-                en: "the leader may or may not have stepped down: \(cause)",
+                en: "cannot confirm that the leader stepped down: \(cause)",
                 zh: "无法确认 leader 是否已切换：\(cause)"
             ),
             cause: cause
@@ -40,7 +40,7 @@ extension Message {
     package static let stepDownNoPeer = Message(
         code: "step-down.no-peer",
         severity: .info,
-        summary: Localized(en: "no other node could take over", zh: "没有其他节点可以接管"),
+        summary: Localized(en: "no other node is available to take over", zh: "没有其他节点可以接管"),
         advice: Localized(en: "start another node first", zh: "请先启动另一个节点")
     )
 

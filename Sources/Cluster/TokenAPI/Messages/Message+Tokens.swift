@@ -17,7 +17,7 @@ extension Message {
             code: "token-unavailable",
             severity: .info,
             summary: Localized(
-                en: "could not get the \(noun) of \(app) yet (next try in \(wait))\(optional: cause, prefix: ": ")",
+                en: "the \(noun) for \(app) is not available yet (retrying in \(wait))\(optional: cause, prefix: ": ")",
                 zh: "暂时拿不到 \(app) 的 \(noun)（\(wait)后重试）\(optional: cause, prefix: "：")"
             ),
             cause: cause
@@ -45,7 +45,7 @@ extension Message {
         return Message(
             code: "ticket-not-configured",
             severity: .info,
-            summary: Localized(en: "no \(name) ticket is kept for \(app)", zh: "\(app) 未启用 \(name) ticket"),
+            summary: Localized(en: "the \(name) ticket is not enabled for \(app)", zh: "\(app) 未启用 \(name) ticket"),
             advice: Localized(
                 en: "add \(name) to the app's \"tickets\" list",
                 zh: "请把 \(name) 加入该应用的 tickets"
@@ -75,7 +75,10 @@ extension Message {
             en: "url does not look encoded, so it is unclear which parameters and escapes belong to the page",
             zh: "url 没有完整编码，无法判断其中的参数和转义字符是否属于页面地址"
         ),
-        advice: Localized(en: "URL-encode all of it, including : and /", zh: "请对整个地址做 URL 编码，包括 : 和 /")
+        advice: Localized(
+            en: "URL-encode the entire value, including : and /",
+            zh: "请对整个地址做 URL 编码，包括 : 和 /"
+        )
     )
 
     package static let urlSmuggled = Message(
@@ -105,7 +108,7 @@ extension Message {
     package static let refreshedForClient = Message(
         code: "refreshed-for-client",
         severity: .info,
-        summary: Localized(en: "a client asked for a new token and got one", zh: "已按客户端请求刷新 access_token")
+        summary: Localized(en: "refreshed the token at a client's request", zh: "已按客户端请求刷新 access_token")
     )
 
     package static func refreshTooSoon(wait: Duration) -> Message {
@@ -126,7 +129,7 @@ extension Message {
     package static let refreshNoLeader = Message(
         code: "refresh-no-leader",
         severity: .info,
-        summary: Localized(en: "no leader was found in time", zh: "暂时没有 leader"),
+        summary: Localized(en: "timed out waiting for a leader", zh: "暂时没有 leader"),
         advice: Localized(
             en: "try again, and check Redis if it keeps happening",
             zh: "请重试；如果持续出现，请检查 Redis"
@@ -137,7 +140,7 @@ extension Message {
         code: "refresh-timed-out",
         severity: .info,
         summary: Localized(
-            en: "the leader did not answer in time, but may still replace the token",
+            en: "the leader did not respond in time, but may still replace the token",
             zh: "leader 没有及时响应，access_token 仍可能被更换"
         ),
         advice: Localized(en: "try again", zh: "请重试")
@@ -153,8 +156,8 @@ extension Message {
     package static let refreshAppUnknown = Message(
         code: "refresh-app-unknown",
         severity: .info,
-        summary: Localized(en: "the leader does not have this app", zh: "leader 没有配置该应用"),
-        advice: Localized(en: "give all nodes the same list of apps", zh: "请保持各节点的 apps 一致")
+        summary: Localized(en: "this app is not configured on the leader", zh: "leader 没有配置该应用"),
+        advice: Localized(en: "configure the same apps on every node", zh: "请保持各节点的 apps 一致")
     )
 
     package static let secretUnknown = Message(
@@ -172,11 +175,11 @@ extension Message {
             code: "key-ambiguous",
             severity: .warning,
             summary: Localized(
-                en: "client \(client) may use several applications of this corporation",
+                en: "client \(client) has access to several apps with this corpid",
                 zh: "客户端 \(client) 可以访问该企业的多个应用，无法确定是哪一个"
             ),
             advice: Localized(
-                en: "give each WeCom application a client of its own",
+                en: "create a separate client for each WeCom app",
                 zh: "请为每个企业微信应用单独配置一个客户端"
             )
         )
@@ -197,7 +200,7 @@ extension Message {
         severity: .warning,
         summary: Localized(en: "the request is not from a node of this cluster", zh: "请求不是本集群的节点发出的"),
         advice: Localized(
-            en: "give all nodes the same cluster.name and cluster.secret",
+            en: "configure the same cluster.name and cluster.secret on every node",
             zh: "请确认各节点的 cluster.name 和 cluster.secret 一致"
         )
     )

@@ -8,11 +8,11 @@ import KeeperNode
 extension MetricsText {
     mutating func addState(of status: NodeStatus) {
         let health = status.health
-        add("info", "Always 1; the label is the node's name.", by: "node", [health.node: 1])
-        add("ready", "Whether callers should be sent to this node.", flag: health.isReady)
-        add("leader", "Whether this node leads.", flag: health.role == .leader)
+        add("info", "Always 1, labeled with the node's name.", by: "node", [health.node: 1])
+        add("ready", "Whether this node is ready to receive traffic.", flag: health.isReady)
+        add("leader", "Whether this node is the leader.", flag: health.role == .leader)
         add("epoch", "The current term.", health.epoch)
-        add("redis_reachable", "Whether Redis answered the last tick.", flag: health.isStoreReachable)
+        add("redis_reachable", "Whether Redis responded to the last heartbeat.", flag: health.isStoreReachable)
         add("stale", "Whether this node cannot confirm that it is up to date.", flag: health.isStale)
         add("nodes", "Nodes seen in the last five seconds.", status.members.count { !$0.isMissing })
         add("apps", "Configured apps.", health.appCount)
@@ -27,7 +27,7 @@ extension MetricsText {
         for alarm in alarms {
             counts[alarm.kind, default: 0] += 1
         }
-        add("alarms", "Current alarms; only the leader has those about apps.", by: "kind", counts)
+        add("alarms", "Active alarms. Only the leader reports app alarms.", by: "kind", counts)
     }
 
     /// Adds a summary of the credentials for each token type.
@@ -67,16 +67,16 @@ extension MetricsText {
     }
 
     mutating func addCounters(of counts: NodeMetrics) {
-        add("ticks_total", "Ticks sent to the store; each renews or looks at the lease.", counts.ticks.count)
-        add("ticks_failed_total", "Ticks that failed; this does not count renewals of tokens.", counts.failedTicks)
+        add("ticks_total", "Heartbeats sent to storage to renew or check the lease.", counts.ticks.count)
+        add("ticks_failed_total", "Failed heartbeats.", counts.failedTicks)
         add("terms_total", "Terms won, by how the previous one ended.", by: "previous_term", counts.terms.counts)
         add("leases_lost_total", "Leases lost without being released.", counts.lostLeases)
-        add("redis_replacements_total", "Times Redis was restarted, replaced or emptied.", counts.storeReplacements)
+        add("redis_replacements_total", "Times Redis was restarted, replaced or flushed.", counts.storeReplacements)
         add("restorations_total", "Credentials written back after Redis lost them.", counts.restorations)
 
         add(
             "refresh_requests_total",
-            "Reports and forced refreshes by this node's callers; most need no fetch.",
+            "Invalid-token reports and forced refreshes received by this node. Most need no fetch.",
             counts.refreshWaits.count
         )
         add(
@@ -86,13 +86,13 @@ extension MetricsText {
         )
         add(
             "fetches_failed_total",
-            "Fetches that failed, whether or not a caller asked for them.",
+            "Failed fetches, whether scheduled or requested by a caller.",
             counts.failedFetches
         )
-        add("rotations_total", "New tokens and tickets, by why they were fetched.", by: "cause", counts.fetches.counts)
+        add("rotations_total", "New tokens and tickets, by cause.", by: "cause", counts.fetches.counts)
         add("possible_rotations_total", "Failed fetches that may have replaced a token.", counts.possibleRotations)
         add("late_writes_total", "Tokens that arrived too late to be stored.", counts.storedLate)
-        add("external_rotations_total", "Tokens that ended although no node replaced them.", counts.earlyDeaths)
+        add("external_rotations_total", "Tokens invalidated early from outside the cluster.", counts.earlyDeaths)
 
         add(
             "wechat_calls_total",
@@ -103,14 +103,14 @@ extension MetricsText {
         )
         add(
             "forward_requests_total",
-            "Requests for a credential sent to other nodes, usually the leader.",
+            "Credential requests sent to other nodes, usually the leader.",
             by: "outcome",
             counts.forwardResults.counts
         )
     }
 
     mutating func addDurations(of counts: NodeMetrics) {
-        add("tick_duration_seconds", "Duration of ticks, on leaders and followers alike.", histogram: counts.ticks)
+        add("tick_duration_seconds", "Duration of heartbeats on leaders and followers.", histogram: counts.ticks)
         add(
             "wechat_call_duration_seconds",
             "Duration of calls to fetch or check a credential.",
@@ -118,7 +118,7 @@ extension MetricsText {
         )
         add(
             "forward_duration_seconds",
-            "Duration of requests for a credential to other nodes.",
+            "Duration of credential requests to other nodes.",
             histogram: counts.forwards
         )
         add("refresh_wait_seconds", "Time that callers waited for a refresh.", histogram: counts.refreshWaits)
@@ -128,23 +128,23 @@ extension MetricsText {
 /// A metric with one sample for each credential.
 private struct CredentialGauge {
     static let all = [
-        CredentialGauge(name: "credential_ttl_seconds", help: "Time until it expires; 0 if there is none.") {
+        CredentialGauge(name: "credential_ttl_seconds", help: "Time until the credential expires, or 0 if missing.") {
             Int($0.secondsLeft)
         },
-        CredentialGauge(name: "credential_in_doubt", help: "Whether it is dead or may have been replaced.") {
+        CredentialGauge(name: "credential_in_doubt", help: "Whether the credential is invalid or possibly replaced.") {
             $0.isInDoubt ? 1 : 0
         },
         CredentialGauge(
             name: "credential_errcode",
-            help: "WeChat's last errcode; -1 if it did not answer, 0 after a success."
+            help: "WeChat's last errcode: 0 after a success, -1 if there was no response."
         ) {
             guard let failure = $0.lastFailure else { return 0 }
             return failure.errcode ?? -1
         },
-        CredentialGauge(name: "credential_external_rotations", help: "How often it ended early.") {
+        CredentialGauge(name: "credential_external_rotations", help: "Times the credential was invalidated early.") {
             $0.externalRotations?.count ?? 0
         },
-        CredentialGauge(name: "credential_rotations_today", help: "Renewals in the current 24 hours.") {
+        CredentialGauge(name: "credential_rotations_today", help: "Renewals in the current 24-hour window.") {
             $0.rotationsToday
         },
     ]

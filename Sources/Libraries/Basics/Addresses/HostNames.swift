@@ -17,7 +17,7 @@ package final class HostNames: Sendable {
         package var reason: String {
             switch self {
             case .unknown: "unknown host name"
-            case .noAnswer: "no answer from DNS"
+            case .noAnswer: "no response from DNS"
             }
         }
     }

@@ -26,23 +26,23 @@ extension Localized {
 
     package static func alarmCleared(_ alarm: Message, apps: Localized?) -> Localized {
         Localized(
-            en: "[RESOLVED] \(optional: apps, suffix: ": ")no longer the case: \(alarm)",
+            en: "[RESOLVED] \(optional: apps, suffix: ": ")alarm cleared: \(alarm)",
             zh: "【已恢复】原告警：\(optional: apps, suffix: " ")\(alarm)"
         )
     }
 
     package static let testAlarm = Localized(
-        en: "[TEST] Alarms will arrive here. This one needs no action.",
+        en: "[TEST] Alarms will be sent here. No action is needed.",
         zh: "【测试】这是一条测试消息，无需处理。收到即表示告警通道正常。"
     )
 
     /// The URL comes last, so that chat apps do not treat punctuation as part of it.
     package static func pageLink(url: String) -> Localized {
-        Localized(en: "Status page: \(verbatim: url)", zh: "状态页：\(verbatim: url)")
+        Localized(en: "Console: \(verbatim: url)", zh: "控制台：\(verbatim: url)")
     }
 
     package static func moreAlarms(count: Int) -> Localized {
-        Localized(en: "\(count) more on the status page", zh: "另有 \(count) 条，详见状态页")
+        Localized(en: "\(count) more in the console", zh: "另有 \(count) 条，详见控制台")
     }
 
     /// Nil if the alarm has no advice.
@@ -60,7 +60,7 @@ extension Localized {
             zh: "\(verbatim: safeNames.joined(separator: "、"))"
         )
         guard total > names.count else { return list }
-        return Localized(en: "\(list) (\(total) in all)", zh: "\(list) 等 \(total) 个应用")
+        return Localized(en: "\(list) (\(total) in total)", zh: "\(list) 等 \(total) 个应用")
     }
 }
 
@@ -74,13 +74,13 @@ extension Alarm {
             code: "webhook-failing",
             severity: .warning,
             summary: Localized(
-                en: "node \(node) could not deliver its last message to the alarms' webhook: \(error)",
+                en: "node \(node) could not deliver its last message to the alarm webhook: \(error)",
                 zh: "节点 \(node) 上一条告警没有发出去：\(error)"
             ),
             advice: Localized(
                 en: """
-                    check alarms.webhook, alarms.format, alarms.secret and the robot's security settings; \
-                    then run wxkeeper alarm test
+                    check alarms.webhook, alarms.format, alarms.secret and the bot's security settings. Then run \
+                    wxkeeper alarm test
                     """,
                 zh: """
                     请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
@@ -98,9 +98,9 @@ extension Message {
     package static let noWebhook = Message(
         code: "no-webhook",
         severity: .info,
-        summary: Localized(en: "alarms are off, because no webhook is set", zh: "还没有配置 webhook，不会发送告警"),
+        summary: Localized(en: "alarms are off because no webhook is set", zh: "还没有配置 webhook，不会发送告警"),
         advice: Localized(
-            en: "set alarms.webhook on every node, and restart them",
+            en: "set alarms.webhook on every node, then restart the nodes",
             zh: "请在每个节点上配置 alarms.webhook，然后重启"
         )
     )
@@ -111,7 +111,7 @@ extension Message {
             severity: .warning,
             summary: Localized(en: "cannot send alarms: \(error)", zh: "告警发送失败：\(error)"),
             advice: Localized(
-                en: "check alarms.webhook, alarms.format, alarms.secret and the robot's security settings",
+                en: "check alarms.webhook, alarms.format, alarms.secret and the bot's security settings",
                 zh: "请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置"
             )
         )

@@ -20,7 +20,7 @@ extension Message {
         severity: .warning,
         summary: Localized(en: "unknown, revoked or expired client key", zh: "客户端密钥不存在、已吊销或已过期"),
         advice: Localized(
-            en: "use a current key of a client; with Basic, the user name is the client's id",
+            en: "use a valid client key. With Basic authentication, the user name is the client's id",
             zh: "请使用客户端当前有效的密钥；用 Basic 认证时，用户名填客户端的 id"
         )
     )
@@ -40,17 +40,14 @@ extension Message {
     package static let crossSite = Message(
         code: "cross-site",
         severity: .warning,
-        summary: Localized(
-            en: "refused a request that may come from another site's page",
-            zh: "请求可能来自其他网站的页面，已拒绝"
-        ),
+        summary: Localized(en: "rejected a possible cross-site request", zh: "请求可能来自其他网站的页面，已拒绝"),
         advice: Localized(
             en: "use Authorization: Bearer KEY, or send application/json from the same origin",
             zh: "请改用 Authorization: Bearer KEY，或从同源页面以 application/json 提交"
         )
     )
 
-    // MARK: Rights and limits
+    // MARK: Permissions and limits
 
     package static func permissionMissing(client: String, permission: String) -> Message {
         Message(
@@ -69,7 +66,7 @@ extension Message {
             code: "address-not-allowed",
             severity: .warning,
             summary: Localized(
-                en: "client \(client) may not connect from \(address)",
+                en: "client \(client) is not allowed to connect from \(address)",
                 zh: "客户端 \(client) 不允许从 \(address) 访问"
             ),
             advice: Localized(
@@ -87,7 +84,7 @@ extension Message {
             code: "rate-limited",
             severity: .warning,
             summary: Localized(
-                en: "client \(client) is over its rate limit (\(limit))",
+                en: "client \(client) exceeded its rate limit (\(limit))",
                 zh: "客户端 \(client) 请求过于频繁（\(limit)）"
             ),
             advice: Localized(en: "slow down, or raise the limit", zh: "请降低频率，或调高限额")
@@ -100,7 +97,10 @@ extension Message {
         Message(
             code: "app-not-allowed",
             severity: .warning,
-            summary: Localized(en: "client \(client) may not use this app", zh: "客户端 \(client) 无权访问该应用"),
+            summary: Localized(
+                en: "client \(client) does not have access to this app",
+                zh: "客户端 \(client) 无权访问该应用"
+            ),
             advice: Localized(
                 en: "check the appid, or add it to the client's \"apps\" list",
                 zh: "请检查 appid，或把它加入该客户端的 apps"
@@ -123,7 +123,7 @@ extension Message {
         severity: .info,
         summary: Localized(en: "appid is missing", zh: "缺少 appid"),
         advice: Localized(
-            en: "it can only be left out if the key is for exactly one app",
+            en: "it can be omitted only if the client has access to exactly one app",
             zh: "只有密钥仅对应一个应用时才能省略"
         )
     )

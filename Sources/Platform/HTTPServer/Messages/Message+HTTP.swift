@@ -42,7 +42,7 @@ extension Message {
             summary: Localized(
                 en: """
                     unknown parameter "\(name)"\(optional: suggestion, prefix: " (did you mean \"", suffix: "\"?)")\
-                    \(optional: list, prefix: "; allowed: ")
+                    \(optional: list, prefix: ", expected one of: ")
                     """,
                 zh: """
                     未知参数“\(name)”\(optional: suggestion, prefix: "（是不是“", suffix: "”？）")\
@@ -80,7 +80,7 @@ extension Message {
         return Message(
             code: "bad-choice",
             severity: .info,
-            summary: Localized(en: "\(name) is \"\(found)\"", zh: "参数 \(name) 不能是“\(found)”"),
+            summary: Localized(en: "invalid value \"\(found)\" for \(name)", zh: "参数 \(name) 不能是“\(found)”"),
             advice: Localized(en: "use one of: \(list)", zh: "可选值：\(list)")
         )
     }
@@ -89,8 +89,8 @@ extension Message {
         Message(
             code: "bad-number",
             severity: .info,
-            summary: Localized(en: "\(name) is \"\(found)\"", zh: "参数 \(name) 不能是“\(found)”"),
-            advice: Localized(en: "use a whole number from 1 to \(max)", zh: "请填写 1 到 \(max) 之间的整数")
+            summary: Localized(en: "invalid value \"\(found)\" for \(name)", zh: "参数 \(name) 不能是“\(found)”"),
+            advice: Localized(en: "use an integer from 1 to \(max)", zh: "请填写 1 到 \(max) 之间的整数")
         )
     }
 
@@ -100,7 +100,7 @@ extension Message {
             code: "json-required",
             severity: .info,
             summary: Localized(
-                en: "the body must be a JSON object with these members: \(list)",
+                en: "the body must be a JSON object with these fields: \(list)",
                 zh: "请求体必须是 JSON 对象，字段为：\(list)"
             )
         )
@@ -149,7 +149,7 @@ extension Message {
             code: "proxy-protocol",
             severity: .warning,
             summary: Localized(
-                en: "\(address) sends the PROXY protocol, which is not supported",
+                en: "\(address) is using the PROXY protocol, which is not supported",
                 zh: "\(address) 使用了 PROXY 协议，本节点不支持"
             ),
             advice: Localized(
@@ -164,7 +164,7 @@ extension Message {
             code: "https-on-http",
             severity: .warning,
             summary: Localized(
-                en: "\(address) speaks TLS (https) to this plain HTTP port",
+                en: "\(address) sent an HTTPS request to a plain HTTP port",
                 zh: "\(address) 用 https 访问了 HTTP 端口"
             ),
             advice: Localized(en: "use http://, or configure node.tls", zh: "请改用 http://，或配置 node.tls")
@@ -176,7 +176,7 @@ extension Message {
             code: "http-on-https",
             severity: .warning,
             summary: Localized(
-                en: "\(address) speaks plain HTTP to this TLS port",
+                en: "\(address) sent a plain HTTP request to an HTTPS port",
                 zh: "\(address) 用 http 访问了 TLS 端口"
             ),
             advice: Localized(en: "use https://", zh: "请改用 https://")
@@ -188,7 +188,7 @@ extension Message {
             code: "connections-closed",
             severity: .warning,
             summary: Localized(
-                en: "there are too many connections, so \(count) were closed, from whoever had the most",
+                en: "too many connections: closed \(count) from the callers with the most open",
                 zh: "连接数达到上限，已从占用最多的一方关闭 \(count) 个连接"
             ),
             advice: Localized(
@@ -216,14 +216,14 @@ extension Message {
             en: "this client has too many status requests in progress",
             zh: "该客户端同时发起的状态查询过多"
         ),
-        advice: Localized(en: "wait for their answers", zh: "请等待之前的请求返回")
+        advice: Localized(en: "wait for them to complete", zh: "请等待之前的请求返回")
     )
 
     package static let connectionClosing = Message(
         code: "http.connection-closing",
         severity: .warning,
         summary: Localized(
-            en: "the node has too many connections and is closing this one, so the request was not carried out",
+            en: "the node has too many connections and is closing this one, so the request was not processed",
             zh: "节点连接数已满，正在关闭本连接，请求未执行"
         ),
         advice: Localized(en: "try again shortly, or add nodes", zh: "请稍后重试，或增加节点")

@@ -264,7 +264,7 @@ package final class NodeDatabase: Sendable {
         let code = (error as? DatabaseError)?.resultCode ?? .SQLITE_CORRUPT
         if code == .SQLITE_CORRUPT || code == .SQLITE_NOTADB {
             setAside()
-            return .rejected(.systemError(Excerpt("\(path) was damaged, and has been begun anew")))
+            return .rejected(.systemError(Excerpt("\(path) was corrupt and has been recreated")))
         }
         return .file(path, code: code == .SQLITE_FULL ? ENOSPC : EIO)
     }

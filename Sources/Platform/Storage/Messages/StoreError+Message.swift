@@ -48,7 +48,7 @@ extension ConnectionFailure {
             Message(
                 code: "no-response",
                 severity: .info,
-                summary: Localized(en: "no answer in time", zh: "响应超时")
+                summary: Localized(en: "timed out", zh: "响应超时")
             )
         case .unexpectedReply:
             StoreRejection.redis(.unexpectedReply).message
@@ -59,7 +59,7 @@ extension ConnectionFailure {
                 code: "no-sentinel",
                 severity: .info,
                 summary: Localized(
-                    en: "no sentinel names the master: \(cause.message)",
+                    en: "cannot get the master's address from any sentinel: \(cause.message)",
                     zh: "无法从哨兵获取主库地址：\(cause.message)"
                 ),
                 cause: cause.message
@@ -68,9 +68,9 @@ extension ConnectionFailure {
             Message(
                 code: "sentinel-rejected",
                 severity: .info,
-                summary: Localized(en: "the sentinels refuse our requests", zh: "哨兵拒绝了请求"),
+                summary: Localized(en: "the sentinels rejected the request", zh: "哨兵拒绝了请求"),
                 advice: Localized(
-                    en: "check the addresses in cluster.redis and the login in cluster.sentinel",
+                    en: "check the addresses in cluster.redis and the credentials in cluster.sentinel",
                     zh: "请检查 cluster.redis 中的地址，以及 cluster.sentinel 的用户名和密码"
                 )
             )
@@ -78,7 +78,7 @@ extension ConnectionFailure {
             Message(
                 code: "unknown-master",
                 severity: .info,
-                summary: Localized(en: "there is no master called \(name)", zh: "没有名为 \(name) 的主库"),
+                summary: Localized(en: "there is no master named \(name)", zh: "没有名为 \(name) 的主库"),
                 advice: Localized(en: "correct the name in cluster.redis", zh: "请修改 cluster.redis 中的主库名称")
             )
         case .systemError(let error):
@@ -95,7 +95,7 @@ extension ConnectionFailure.TLSReason {
                 code: "redis-tls-version",
                 severity: .info,
                 summary: Localized(
-                    en: "this port does not offer TLS 1.2 or later",
+                    en: "this port does not support TLS 1.2 or later",
                     zh: "该端口不支持 TLS 1.2 及以上版本"
                 ),
                 advice: Localized(en: "use the TLS port, or redis://", zh: "请改用 TLS 端口，或改用 redis://")
@@ -105,7 +105,7 @@ extension ConnectionFailure.TLSReason {
                 code: "redis-tls-client",
                 severity: .info,
                 summary: Localized(
-                    en: "our client certificate is missing, expired or not trusted",
+                    en: "the client certificate is missing, expired or not trusted",
                     zh: "客户端证书缺失、过期或不受信任"
                 ),
                 advice: Localized(
@@ -118,7 +118,7 @@ extension ConnectionFailure.TLSReason {
                 code: "redis-tls-name",
                 severity: .info,
                 summary: Localized(
-                    en: "its certificate is for another name or address",
+                    en: "the server certificate does not match the host name or address",
                     zh: "证书与域名或 IP 不匹配"
                 ),
                 advice: Localized(
@@ -131,7 +131,7 @@ extension ConnectionFailure.TLSReason {
                 code: "redis-tls-date",
                 severity: .info,
                 summary: Localized(
-                    en: "its certificate has expired or is not valid yet",
+                    en: "the server certificate has expired or is not valid yet",
                     zh: "证书已过期或尚未生效"
                 ),
                 advice: Localized(en: "renew it, or correct this machine's clock", zh: "请更换证书，或校准本机时间")
@@ -141,7 +141,7 @@ extension ConnectionFailure.TLSReason {
                 code: "redis-tls-authority",
                 severity: .info,
                 summary: Localized(
-                    en: "its certificate is signed by an unknown authority",
+                    en: "the server certificate is signed by an unknown authority",
                     zh: "证书的签发机构不受信任"
                 ),
                 advice: Localized(en: "set cluster.redis-tls.ca", zh: "请设置 cluster.redis-tls.ca")
@@ -164,9 +164,9 @@ extension Message {
     package static let diskSlow = Message(
         code: "disk-slow",
         severity: .critical,
-        summary: Localized(en: "the state file cannot be accessed in time", zh: "读写状态文件超时"),
+        summary: Localized(en: "timed out accessing the state file", zh: "读写状态文件超时"),
         advice: Localized(
-            en: "check the machine's load and the disk of node.state",
+            en: "check the machine's load and the disk that holds node.state",
             zh: "请检查机器负载和 node.state 所在的磁盘"
         )
     )
@@ -180,7 +180,7 @@ extension StoreError {
         switch self {
         case .rejected(.redis(.outOfMemory, _)):
             summary = Localized(
-                en: "Redis uses over three quarters of its maxmemory, or was full within the last ten minutes",
+                en: "Redis is using over 75% of its maxmemory, or was full within the last ten minutes",
                 zh: "Redis 内存用量已超过 maxmemory 的四分之三，或最近 10 分钟内曾经写满"
             )
             advice = Localized(
@@ -189,17 +189,23 @@ extension StoreError {
             )
         case .rejected(.redis(.noPermission, _)), .rejected(.redis(.commandUnavailable, _)),
             .rejected(.redis(.tooOld, _)):
-            summary = Localized(en: "Redis forbids a command needed for \(feature)", zh: "Redis 禁用了\(feature)需要的命令")
+            summary = Localized(
+                en: "Redis does not allow a command needed for \(feature)",
+                zh: "Redis 禁用了\(feature)需要的命令"
+            )
             advice = Localized(
-                en: "allow all commands of the ACL line in docs/redis.md",
+                en: "allow all the commands in the ACL rule in docs/redis.md",
                 zh: "请按 docs/zh/redis.md 里的 ACL 开放命令"
             )
         case .rejected(.file(.diskFull, let path)):
-            summary = Localized(en: "the disk of \(path) has less than 128 MB free", zh: "\(path) 所在磁盘的剩余空间不足 128 MB")
-            advice = Localized(en: "free some space", zh: "请清理磁盘")
+            summary = Localized(
+                en: "the disk that holds \(path) has less than 128 MB free",
+                zh: "\(path) 所在磁盘的剩余空间不足 128 MB"
+            )
+            advice = Localized(en: "free up disk space", zh: "请清理磁盘")
         case .rejected(.file(_, let path)):
-            summary = Localized(en: "cannot use \(path)", zh: "无法读写 \(path)")
-            advice = Localized(en: "check its owner, its mode and the disk", zh: "请检查属主、权限和磁盘")
+            summary = Localized(en: "cannot read or write \(path)", zh: "无法读写 \(path)")
+            advice = Localized(en: "check its owner, its permissions and the disk", zh: "请检查属主、权限和磁盘")
         case .rejected(.systemError(let detail)):
             return Message(
                 code: "feature-store",
@@ -207,7 +213,7 @@ extension StoreError {
                 summary: Localized(en: "\(detail)", zh: "\(detail)")
             )
         case .timedOut:
-            summary = Localized(en: "the store does not answer in time", zh: "存储响应超时")
+            summary = Localized(en: "storage timed out", zh: "存储响应超时")
             advice = Localized(en: "check Redis or, on a single node, the disk", zh: "请检查 Redis；单节点请检查磁盘")
         case .rejected, .unreachable:
             return message

@@ -11,7 +11,7 @@ extension StoreRejection {
                 code: "disk-full",
                 severity: .critical,
                 summary: Localized(en: "cannot write \(path): the disk is full", zh: "磁盘已满，无法写入 \(path)"),
-                advice: Localized(en: "free some space", zh: "请清理磁盘")
+                advice: Localized(en: "free up disk space", zh: "请清理磁盘")
             )
         case .file(.inaccessible, let path):
             Message(
@@ -19,7 +19,7 @@ extension StoreRejection {
                 severity: .critical,
                 summary: Localized(en: "cannot read or write \(path)", zh: "无法读写 \(path)"),
                 advice: Localized(
-                    en: "check its permissions, or set node.state (WXKEEPER_STATE) to another folder",
+                    en: "check its permissions, or set node.state (WXKEEPER_STATE) to another directory",
                     zh: "请检查权限，或把 node.state（WXKEEPER_STATE）改为其他目录"
                 )
             )
@@ -62,7 +62,7 @@ extension StoreRejection.RedisReason {
                 code: "redis-misconf",
                 severity: .critical,
                 summary: Localized(
-                    en: "Redis cannot save to disk and refuses writes (MISCONF)",
+                    en: "Redis cannot save to disk and is rejecting writes (MISCONF)",
                     zh: "Redis 持久化失败，拒绝写入（MISCONF）"
                 ),
                 advice: Localized(en: "check its disk and its log", zh: "请检查 Redis 的磁盘和日志"),
@@ -87,7 +87,7 @@ extension StoreRejection.RedisReason {
                     en: "Redis has fewer replicas than min-replicas-to-write (NOREPLICAS)",
                     zh: "Redis 从库数量少于 min-replicas-to-write（NOREPLICAS）"
                 ),
-                advice: Localized(en: "bring its replicas back", zh: "请恢复从库"),
+                advice: Localized(en: "restore its replicas", zh: "请恢复从库"),
                 consequence: .renewalHalted
             )
         case .notReplicated:
@@ -95,13 +95,13 @@ extension StoreRejection.RedisReason {
                 code: "redis-noacks",
                 severity: .critical,
                 summary: Localized(
-                    en: "no Redis replica confirms writes, so classic tokens cannot be renewed",
+                    en: "no Redis replica is acknowledging writes, so classic tokens cannot be renewed",
                     zh: "没有 Redis 从库确认写入，普通版 token 无法刷新"
                 ),
                 advice: Localized(
                     en: """
-                        bring a replica back, or reconnect this node to the current master; \
-                        callers are not affected while the current tokens last
+                        restore a replica, or reconnect this node to the current master. Callers are not affected \
+                        while the current tokens are valid
                         """,
                     zh: "请恢复从库，或让本节点连接当前的主库；只要现有 token 未失效，业务就不受影响"
                 )
@@ -122,7 +122,7 @@ extension StoreRejection.RedisReason {
                 code: "redis-wrongpass",
                 severity: .critical,
                 summary: Localized(
-                    en: "Redis rejects the user or password (WRONGPASS)",
+                    en: "Redis rejected the user name or password (WRONGPASS)",
                     zh: "Redis 用户名或密码错误（WRONGPASS）"
                 ),
                 advice: Localized(
@@ -140,7 +140,7 @@ extension StoreRejection.RedisReason {
                     zh: "cluster.redis 填了密码，但 Redis 没有设置密码"
                 ),
                 advice: Localized(
-                    en: "set it in Redis, or remove it here",
+                    en: "set the password in Redis, or remove it from cluster.redis",
                     zh: "请给 Redis 设置密码，或从配置中去掉"
                 ),
                 consequence: .renewalHalted
@@ -150,11 +150,11 @@ extension StoreRejection.RedisReason {
                 code: "redis-noperm",
                 severity: .critical,
                 summary: Localized(
-                    en: "the Redis user lacks a permission\(optional: command, prefix: " for ") (NOPERM)",
+                    en: "the Redis user lacks permission\(optional: command, prefix: " for ") (NOPERM)",
                     zh: "Redis 用户权限不足\(optional: command, prefix: "，不能执行 ")（NOPERM）"
                 ),
                 advice: Localized(
-                    en: "run the ACL SETUSER line in docs/redis.md",
+                    en: "run the ACL SETUSER command in docs/redis.md",
                     zh: "请执行 docs/zh/redis.md 中的 ACL SETUSER 命令"
                 ),
                 consequence: .renewalHalted
@@ -194,7 +194,7 @@ extension StoreRejection.RedisReason {
                 code: "redis-denied",
                 severity: .critical,
                 summary: Localized(en: "Redis is in protected mode (DENIED)", zh: "Redis 处于保护模式（DENIED）"),
-                advice: Localized(en: "give it a password", zh: "请给 Redis 设置密码"),
+                advice: Localized(en: "set a password in Redis", zh: "请给 Redis 设置密码"),
                 consequence: .renewalHalted
             )
         case .unknownDatabase:
@@ -220,7 +220,7 @@ extension StoreRejection.RedisReason {
             Message(
                 code: "redis-version",
                 severity: .critical,
-                summary: Localized(en: "this Redis is too old", zh: "Redis 版本过低"),
+                summary: Localized(en: "this Redis version is too old", zh: "Redis 版本过低"),
                 advice: Localized(
                     en: "use Redis 5.0 or later, or Valkey",
                     zh: "请使用 Redis 5.0 及以上版本，或 Valkey"
@@ -240,9 +240,9 @@ extension StoreRejection.RedisReason {
                 ),
                 advice: Localized(
                     en: """
-                        enable it under its usual name, in Lua scripts too; \
-                        if a managed Redis has no such setting, ask the provider or use a standard instance without a \
-                        proxy; docs/redis.md lists all commands
+                        enable the command under its original name, including in Lua scripts. If your managed Redis \
+                        has no such setting, ask the provider or use a standard instance without a proxy. See \
+                        docs/redis.md for the required commands
                         """,
                     zh: """
                         请开放该命令，不要重命名，并允许在 Lua 脚本中调用。\
@@ -256,13 +256,13 @@ extension StoreRejection.RedisReason {
                 code: "redis-other",
                 severity: .critical,
                 summary: Localized(
-                    en: "Redis answered\(optional: command, prefix: " ") with an error that wxkeeper does not know",
+                    en: "Redis returned an unrecognized error\(optional: command, prefix: " for ")",
                     zh: "Redis 返回了未知错误\(optional: command, prefix: "（命令：", suffix: "）")"
                 ),
                 advice: Localized(
                     en: """
-                        look up Redis's own words, which wxkeeper check --live shows; \
-                        a managed Redis must allow Lua scripts and the commands listed in docs/redis.md
+                        run wxkeeper check --live to see the original error. A managed Redis must allow Lua scripts \
+                        and the commands listed in docs/redis.md
                         """,
                     zh: """
                         请根据 Redis 的原始报错排查（见 wxkeeper check --live 的输出）。\
@@ -275,9 +275,9 @@ extension StoreRejection.RedisReason {
             Message(
                 code: "redis-err",
                 severity: .critical,
-                summary: Localized(en: "Redis gave an unexpected answer", zh: "Redis 的响应无法识别"),
+                summary: Localized(en: "unexpected response from Redis", zh: "Redis 的响应无法识别"),
                 advice: Localized(
-                    en: "check its log, and that cluster.redis points at Redis",
+                    en: "check the Redis log, and make sure cluster.redis points to a Redis server",
                     zh: "请查看 Redis 日志，并核对 cluster.redis 的地址和端口"
                 ),
                 consequence: .renewalHalted
@@ -289,7 +289,7 @@ extension StoreRejection.RedisReason {
 extension Localized {
     /// Describes the impact of any failure that keeps a cluster from writing to Redis.
     package static let renewalHalted = Localized(
-        en: "until this is fixed, classic tokens are not renewed; other tokens and tickets still are",
+        en: "until this is fixed, classic tokens are not renewed, but other tokens and tickets are",
         zh: "故障期间只有 api: classic 的应用暂停刷新，其他应用的 token 和 ticket 照常刷新"
     )
 }

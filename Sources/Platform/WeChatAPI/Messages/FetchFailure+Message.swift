@@ -16,7 +16,7 @@ extension FetchFailure {
                     zh: "无法识别微信的响应（HTTP \(status)，\(byteCount) 字节）"
                 ),
                 advice: Localized(
-                    en: "check the app's base-url or wechat.base-url, and whether a proxy is answering instead",
+                    en: "check the app's base-url or wechat.base-url, and whether a proxy is intercepting requests",
                     zh: "请检查应用的 base-url 或 wechat.base-url，并确认请求没有被代理拦截"
                 )
             )
@@ -42,7 +42,7 @@ extension FetchFailure {
                     zh: "与微信的 TLS 握手失败\(optional: detail, prefix: "（curl 报错：", suffix: "）")"
                 ),
                 advice: Localized(
-                    en: "check the clock and the ca-certificates package; if a proxy inspects TLS, set wechat.ca",
+                    en: "check the clock and the ca-certificates package. If a proxy inspects TLS, set wechat.ca",
                     zh: "请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca"
                 )
             )
@@ -51,7 +51,7 @@ extension FetchFailure {
                 code: "wechat-no-response",
                 severity: .warning,
                 summary: Localized(
-                    en: "WeChat did not answer\(optional: detail, prefix: ": ")",
+                    en: "WeChat did not respond\(optional: detail, prefix: ": ")",
                     zh: "请求已发出，但微信没有响应\(optional: detail, prefix: "（curl 报错：", suffix: "）")"
                 ),
                 advice: Localized(
@@ -64,7 +64,7 @@ extension FetchFailure {
                 code: "late-announcement",
                 severity: .warning,
                 summary: Localized(
-                    en: "storage did not record the call in time, so WeChat was not asked",
+                    en: "the write to storage timed out, so WeChat was not called",
                     zh: "写入存储超时，本次没有请求微信"
                 ),
                 advice: Localized(en: "run wxkeeper check --live", zh: "请运行 wxkeeper check --live")
@@ -81,7 +81,7 @@ extension FetchFailure {
                 ),
                 advice: Localized(
                     en: """
-                        bring Redis back, or switch the app to api: stable and reload every node (systemctl reload \
+                        restore Redis, or switch the app to api: stable and reload every node (systemctl reload \
                         wxkeeper)
                         """,
                     zh: "请恢复 Redis，或把该应用改为 api: stable 并重新加载所有节点（systemctl reload wxkeeper）"
@@ -92,8 +92,8 @@ extension FetchFailure {
                 code: "other-account",
                 severity: .info,
                 summary: Localized(
-                    en: "the only one known was fetched with another corpid, secret or base-url",
-                    zh: "现有的是用另一组 corpid、secret 或 base-url 获取的"
+                    en: "the existing one was fetched with a different corpid, secret or base-url",
+                    zh: "现有凭证是用另一组 corpid、secret 或 base-url 获取的"
                 ),
                 advice: Localized(
                     en: "give the app the same settings on every node, then reload (systemctl reload wxkeeper)",

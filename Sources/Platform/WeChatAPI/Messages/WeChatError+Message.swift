@@ -31,7 +31,10 @@ extension WeChatError {
                 severity: .warning,
                 summary: Localized(en: "WeChat's rate limit was reached", zh: "触发了微信的频率限制"),
                 advice: Localized(
-                    en: "wxkeeper will retry in a minute; if this repeats, look for other programs that fetch tokens",
+                    en: """
+                        wxkeeper will retry in a minute. If this keeps happening, look for other programs that fetch \
+                        tokens
+                        """,
                     zh: "一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token"
                 )
             )
@@ -39,18 +42,17 @@ extension WeChatError {
             Message(
                 code: "wechat-quota",
                 severity: .critical,
-                summary: Localized(en: "today's quota at WeChat is used up", zh: "今天的接口调用额度已用完"),
+                summary: Localized(en: "the daily WeChat API quota is used up", zh: "今天的接口调用额度已用完"),
                 advice: Localized(
                     en: """
-                        reset the quota, and look for programs that fetch tokens directly from WeChat; \
-                        to reset it, POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (ten times a \
-                        month at most), then press "Retry now" on the status page (or run wxkeeper refresh \(appid) \
-                        with an operator's key)
+                        reset the quota, and look for programs that fetch tokens directly from WeChat. To reset it, \
+                        POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (at most ten times a month). \
+                        Then click "Retry now" in the console (or run wxkeeper refresh \(appid) with an operator's key)
                         """,
                     zh: """
                         请重置调用次数，并排查是否有其他程序直接向微信获取 token。\
                         用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），\
-                        然后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh \(appid)）
+                        然后在控制台点击“立即重试”（或带上运维密钥执行 wxkeeper refresh \(appid)）
                         """
                 )
             )
@@ -70,17 +72,16 @@ extension WeChatError {
                 ),
                 advice: Localized(
                     en: """
-                        add each node's public IP address to the allow-list; \
-                        it is "IP 白名单" at developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official \
-                        Account) or mp.weixin.qq.com → 开发管理 → 开发设置 (Mini Program); \
-                        if the app has no token, press "Retry now" on the status page (or run wxkeeper refresh \
-                        \(appid) with an operator's key)
+                        add each node's public IP address to the allow-list. Look for "IP 白名单" at \
+                        developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 \
+                        → 开发设置 (Mini Program). If the app has no token, click "Retry now" in the console (or run \
+                        wxkeeper refresh \(appid) with an operator's key)
                         """,
                     zh: """
                         请把每个节点的出口 IP 都加入白名单。\
                         公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，\
                         小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。\
-                        添加后如果仍没有 token，请在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh \(appid)）
+                        添加后如果仍没有 token，请在控制台点击“立即重试”（或带上运维密钥执行 wxkeeper refresh \(appid)）
                         """
                 )
             )
@@ -100,9 +101,8 @@ extension WeChatError {
                 ),
                 advice: Localized(
                     en: """
-                        add each node's public IP address to the app's trusted IPs; \
-                        they are at work.weixin.qq.com → 应用管理 (Apps) → your app → 企业可信IP (Trusted IPs); \
-                        the change takes about a minute
+                        add each node's public IP address to the app's trusted IPs. Go to work.weixin.qq.com → 应用管理 \
+                        (Apps) → your app → 企业可信IP (Trusted IPs). The change takes effect in about a minute
                         """,
                     zh: """
                         请把每个节点的出口 IP 都加入企业可信 IP。\
@@ -132,7 +132,7 @@ extension WeChatError {
                     zh: "账号管理员拒绝了这个 IP 的调用"
                 ),
                 advice: Localized(
-                    en: "talk to the administrator; the block lasts an hour (89507) or a day (89506)",
+                    en: "contact the administrator. The block lasts an hour (89507) or a day (89506)",
                     zh: "请先与管理员沟通；限制会持续 1 小时（89507）或 24 小时（89506）"
                 )
             )
@@ -142,7 +142,7 @@ extension WeChatError {
                 severity: .critical,
                 summary: Localized(en: "the AppSecret is frozen", zh: "AppSecret 已被冻结"),
                 advice: Localized(
-                    en: "unfreeze it (解冻) in WeChat's console; that takes ten minutes",
+                    en: "unfreeze it (解冻) in WeChat's console. The change takes effect in ten minutes",
                     zh: "请在微信后台解冻，10 分钟后生效"
                 )
             )
@@ -156,12 +156,11 @@ extension WeChatError {
                 ),
                 advice: Localized(
                     en: """
-                        read the notices in WeChat's console; \
-                        once it is restored, press "Retry now" on the status page (or run wxkeeper refresh \(appid) \
-                        with an operator's key)
+                        read the notices in WeChat's console. Once the account is restored, click "Retry now" in the \
+                        wxkeeper console (or run wxkeeper refresh \(appid) with an operator's key)
                         """,
                     zh: """
-                        请登录微信后台查看通知，恢复后在状态页点击“立即重试”\
+                        请登录微信后台查看通知，恢复后在控制台点击“立即重试”\
                         （或带上运维密钥执行 wxkeeper refresh \(appid)）
                         """
                 )
@@ -177,8 +176,8 @@ extension WeChatError {
                 advice: Localized(
                     en: """
                         update the AppSecret on every node, then run systemctl reload wxkeeper (or wxkeeper reload \
-                        --config FILE); the app's secret in wxkeeper.yaml says where it is kept; \
-                        if it comes from the environment, restart instead
+                        --config FILE). The app's secret setting in wxkeeper.yaml shows where it is stored. If it \
+                        comes from the environment, restart instead
                         """,
                     zh: """
                         请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper\
@@ -191,11 +190,11 @@ extension WeChatError {
             Message(
                 code: "wrong-appid",
                 severity: .critical,
-                summary: Localized(en: "WeChat does not know this appid or corpid", zh: "appid 或 corpid 不存在"),
+                summary: Localized(en: "WeChat does not recognize this appid or corpid", zh: "appid 或 corpid 不存在"),
                 advice: Localized(
                     en: """
-                        copy it again from WeChat's console and reload (systemctl reload wxkeeper); \
-                        or restart, if it comes from the environment
+                        copy it again from WeChat's console and reload (systemctl reload wxkeeper). If it comes from \
+                        the environment, restart instead
                         """,
                     zh: """
                         请从微信后台重新复制，然后重新加载（systemctl reload wxkeeper）；如果来自环境变量，修改后需重启
@@ -206,9 +205,11 @@ extension WeChatError {
             Message(
                 code: "api-forbidden",
                 severity: .critical,
-                summary: Localized(en: "the account may not use this API", zh: "账号没有这个接口的权限"),
+                summary: Localized(en: "the account does not have access to this API", zh: "账号没有这个接口的权限"),
                 advice: Localized(
-                    en: "check its permissions in WeChat's console, and remove any tickets that it cannot have",
+                    en: """
+                        check its permissions in WeChat's console, and remove unsupported types from the app's tickets
+                        """,
                     zh: "请在微信后台查看接口权限，并从 tickets 中去掉不支持的类型"
                 )
             )
@@ -229,9 +230,9 @@ extension WeChatError {
             Message(
                 code: "wechat-malformed",
                 severity: .critical,
-                summary: Localized(en: "WeChat could not read our request", zh: "微信无法解析请求"),
+                summary: Localized(en: "WeChat could not parse the request", zh: "微信无法解析请求"),
                 advice: Localized(
-                    en: "check that no proxy changes it; otherwise report a bug",
+                    en: "check whether a proxy is modifying requests. If not, report a bug",
                     zh: "请检查代理是否改写了请求；排除后仍报错，请提交 issue"
                 )
             )
@@ -250,7 +251,7 @@ extension WeChatError {
                 code: "wechat-rejected",
                 severity: .warning,
                 summary: Localized(
-                    en: "WeChat refused the request\(optional: detail, prefix: ": ")",
+                    en: "WeChat rejected the request\(optional: detail, prefix: ": ")",
                     zh: "微信拒绝了请求\(optional: detail, prefix: "：")"
                 ),
                 advice: Localized(

@@ -133,7 +133,7 @@ import WeChatSimulator
             let answer = try await relay.upload("upload?\(silence)")
 
             #expect(answer.hasPrefix("HTTP/1.1 504"))
-            #expect(answer.contains("silent for 1s"))
+            #expect(answer.contains("no data for 1s"))
         }
     }
 

@@ -389,7 +389,7 @@ def notices_that_the_node_is_gone_and_back(operator):
     page.context.set_offline(False)
     operator.press("Step down", "切换 leader")
     operator.confirm()
-    operator.sees("#terms", "ordered a step-down")
+    operator.sees("#terms", "requested a step-down")
 
 
 def is_offered_force_for_the_last_admin(operator):

@@ -32,7 +32,7 @@ function namesClient(entry) {
 }
 
 function eventTitle(entry) {
-  // These have no subject: "took the lease".
+  // These have no subject: "acquired the lease".
   if (isAboutLease(entry)) return `${entry.node} ${entry.summary}`;
   return namesClient(entry) ? entry.summary : sentence(entry.summary);
 }
