@@ -9,23 +9,26 @@ import Threads
 /// that connection, so the `confirm` script first rewrites the call there. Calls that arrive during a `WAIT`
 /// share the next one.
 @RedisActor final class ReplicaWait {
-    /// For each call of a batch, whether it is replicated.
-    private typealias Outcome = Result<[Bool], RedisError>
+    /// Whether a call is replicated.
+    private typealias Outcome = Result<Bool, RedisError>
 
-    /// The calls that share one `WAIT`.
-    private struct Batch {
-        var confirmations: [ScriptCall] = []
-        /// The deadline of the first call.
+    private struct Request {
+        let confirmation: ScriptCall
         let deadline: ContinuousClock.Instant
-        let promise = RedisActor.thread.loop.makePromise(of: Outcome.self)
     }
 
     private let link: RedisLink
-    private var queuedBatch: Batch?
-    private var isSending = false
+    private let batcher: Batcher<Request, Outcome>
 
     nonisolated init(link: RedisLink) {
         self.link = link
+        batcher = Batcher(maxBatchSize: .max, on: RedisActor.thread) { batch in
+            do throws(RedisError) {
+                return try await Self.send(batch, over: link).map { .success($0) }
+            } catch {
+                return batch.map { _ in .failure(error) }
+            }
+        }
     }
 
     func close() {
@@ -37,44 +40,26 @@ import Threads
         _ confirmation: ScriptCall,
         before deadline: ContinuousClock.Instant
     ) async throws(RedisError) -> Bool {
-        var batch = queuedBatch ?? Batch(deadline: deadline)
-        let index = batch.confirmations.count
-        batch.confirmations.append(confirmation)
-        queuedBatch = batch
+        let promise = RedisActor.thread.loop.makePromise(of: Outcome.self)
+        batcher.submit(Request(confirmation: confirmation, deadline: deadline)) { promise.succeed($0) }
 
-        // A batch is shared by its callers, so a separate task sends it. The deadlines bound that task.
-        if !isSending {
-            isSending = true
-            Task { await sendQueuedBatches() }
-        }
-
-        guard let outcome = await batch.promise.futureResult.value(before: deadline) else { return false }
-        return try outcome.get()[index]
+        guard let outcome = await promise.futureResult.value(before: deadline) else { return false }
+        return try outcome.get()
     }
 
-    private func sendQueuedBatches() async {
-        while let batch = queuedBatch {
-            queuedBatch = nil
-            do {
-                batch.promise.succeed(.success(try await send(batch)))
-            } catch {
-                batch.promise.succeed(.failure(error))
-            }
-        }
-        isSending = false
-    }
-
-    private func send(_ batch: Batch) async throws(RedisError) -> [Bool] {
-        let connection = try await link.connection(before: batch.deadline)
+    /// Confirms all calls with one `WAIT`, within the deadline of the oldest.
+    private static func send(_ batch: [Request], over link: RedisLink) async throws(RedisError) -> [Bool] {
+        let deadline = batch[0].deadline
+        let connection = try await link.connection(before: deadline)
 
         // Wait for half the remaining time, to leave some for the next batch. Redis treats zero as no timeout.
-        let timeLeft = batch.deadline - .now
+        let timeLeft = deadline - .now
         let waitMilliseconds = max(timeLeft.milliseconds / 2, 1)
         let wait = ["WAIT", "1", "\(waitMilliseconds)"]
 
         // `begin` has just run on this server, so it knows the script's digest.
-        let commands = batch.confirmations.map(\.byDigest) + [wait]
-        var replies = try await connection.pipeline(commands, before: batch.deadline)
+        let commands = batch.map(\.confirmation.byDigest) + [wait]
+        var replies = try await connection.pipeline(commands, before: deadline)
         let replicaCount = try replies.removeLast().get().integer ?? 0
 
         return replies.map { reply in

@@ -3,6 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 import Storage
 import Synchronization
+import Threads
 
 /// Keeps each event on this node's disk until its subscriber has it, and shares it through Redis where possible.
 ///
