@@ -136,7 +136,6 @@ package final class NodeService: Sendable {
             group.addTask { await self.registrar.run(apply: self.apply) }
             group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
-            group.addTask { await self.historyReader.run() }
             group.addTask { await self.mirrors.run() }
             group.addTask { await self.watchAlarms() }
             group.addTask { await self.compareInventories() }
