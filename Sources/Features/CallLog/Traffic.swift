@@ -56,8 +56,9 @@ package final class Traffic: Sendable {
             let alarms = await monitor.alarms(
                 adding: summaries,
                 ownUsage: writer.ledger.own,
-                outage: writer.outage,
+                writeError: writer.lastError,
                 isStoreWorking: isStoreWorking(),
+                at: .now,
                 isWeCom: { directory.value.app(id: $0.rawValue)?.tokenType == .wecom }
             )
             board.set(alarms, from: "calls")

@@ -13,7 +13,7 @@ import Testing
             other.call(errcode: 45009)
             await other.writer.flush()
 
-            let alarms = await alarms(in: store, adding: [], outage: nil)
+            let alarms = await alarms(in: store, writeError: nil)
             #expect(alarms.shared.map(\.kind) == ["quota-exceeded"])
             #expect(alarms.own.isEmpty)
         }
@@ -25,12 +25,8 @@ import Testing
             rejection.errcode = 45009
             let full = StoreError.rejected(.redis(.outOfMemory))
 
-            let early = await alarms(in: store, adding: [rejection], outage: .init(start: .now, error: full))
-            let late = await alarms(
-                in: store,
-                adding: [rejection],
-                outage: .init(start: .now - .seconds(30), error: full)
-            )
+            let early = await alarms(in: store, adding: [rejection], writeError: full, after: .seconds(29))
+            let late = await alarms(in: store, adding: [rejection], writeError: full, after: .seconds(30))
             #expect(early.own.isEmpty)
             #expect(late.own.map(\.kind) == ["quota-exceeded", "call-log-failing"])
             #expect(late.shared.isEmpty)
@@ -40,28 +36,34 @@ import Testing
     @Test(arguments: [true, false])
     func `records that time out are an alarm, unless the whole store is away`(isStoreWorking: Bool) async throws {
         try await withStore { store in
-            let outage = TrafficWriter.Outage(start: .now - .seconds(30), error: .timedOut)
-
-            let alarms = await alarms(in: store, adding: [], outage: outage, isStoreWorking: isStoreWorking)
+            let alarms = await alarms(in: store, writeError: .timedOut, isStoreWorking: isStoreWorking)
 
             #expect(alarms.own.map(\.kind) == (isStoreWorking ? ["call-log-failing"] : []))
         }
     }
 
+    /// Checks twice, `delay` apart, and returns the alarms of the second check.
     private func alarms(
         in store: any TrafficStore,
-        adding own: [CallRecord],
-        outage: TrafficWriter.Outage?,
+        adding own: [CallRecord] = [],
+        writeError: StoreError?,
+        after delay: Duration = .seconds(30),
         isStoreWorking: Bool = true
     ) async -> AlarmBoard.Alarms {
         let usageReader = UsageReader(store: store, keyring: keyring)
         var monitor = TrafficMonitor(node: NodeName("a"), store: store, keyring: keyring, usageReader: usageReader)
-        return await monitor.alarms(
-            adding: own,
-            ownUsage: DayUsage(),
-            outage: outage,
-            isStoreWorking: isStoreWorking,
-            isWeCom: { _ in false }
-        )
+        let start = ContinuousClock.now
+        var alarms = AlarmBoard.Alarms()
+        for now in [start, start + delay] {
+            alarms = await monitor.alarms(
+                adding: own,
+                ownUsage: DayUsage(),
+                writeError: writeError,
+                isStoreWorking: isStoreWorking,
+                at: now,
+                isWeCom: { _ in false }
+            )
+        }
+        return alarms
     }
 }

@@ -7,7 +7,7 @@ import Threads
 struct RegistryMonitor: Sendable {
     private static let period = Duration.seconds(1)
     /// When the store returns, the node's ticks may succeed a moment before the registrar tries again.
-    private static let toleratedFailures = 2
+    private static let gracePeriod = Duration.seconds(3)
 
     let registrar: Registrar
     let table: ReadTable
@@ -15,7 +15,7 @@ struct RegistryMonitor: Sendable {
 
     /// Runs until the task is cancelled.
     func run() async {
-        var failureCount = 0
+        var debouncer = Debouncer(delay: Self.gracePeriod)
         repeat {
             let state = registrar.state
             let node = table.node
@@ -25,13 +25,9 @@ struct RegistryMonitor: Sendable {
             }
 
             // An outage of the whole store has an alarm of its own.
-            if let error = state.storeError, node.isStoreWorking {
-                failureCount += 1
-                if failureCount > Self.toleratedFailures {
-                    failures.append(.outOfSync(error))
-                }
-            } else {
-                failureCount = 0
+            let storeError = node.isStoreWorking ? state.storeError : nil
+            if let error = debouncer.debounce(storeError, at: .now) {
+                failures.append(.outOfSync(error))
             }
 
             board.set(failures.map { $0.alarm(on: node.me.name) }, from: "registry")

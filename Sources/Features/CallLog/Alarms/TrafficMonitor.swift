@@ -7,7 +7,7 @@ import Storage
 /// Feeds the `TrafficWatch` with this node's calls, and with those of other nodes that have reached the store.
 struct TrafficMonitor {
     /// How long writes must fail before the node assumes that the leader cannot see its calls.
-    private static let patience = Duration.seconds(30)
+    private static let gracePeriod = Duration.seconds(30)
     /// How often the clients of a quota are looked up again.
     private static let clientsPeriod = Duration.seconds(5)
 
@@ -18,8 +18,7 @@ struct TrafficMonitor {
     /// The clients that used up each quota that has an alarm.
     private var clients: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
     private var clientsFoundAt = ContinuousClock.now
-    /// The last time that the store was also failing for the rest of the node.
-    private var lastStoreFailure: ContinuousClock.Instant?
+    private var writeErrors = Debouncer(delay: gracePeriod)
 
     init(node: NodeName, store: any TrafficStore, keyring: Keyring, usageReader: UsageReader) {
         self.node = node
@@ -32,14 +31,16 @@ struct TrafficMonitor {
     /// - Parameters:
     ///   - own: The summaries that this node has just tried to write.
     ///   - ownUsage: What this node has counted today.
-    ///   - outage: Since when and why its writes fail, if they do.
+    ///   - writeError: Why its writes fail, if they do.
     ///   - isStoreWorking: Whether the store works for the rest of the node.
+    ///   - now: The time of this check.
     ///   - isWeCom: Whether an app is WeCom's, where errcodes have other meanings.
     mutating func alarms(
         adding own: [CallRecord],
         ownUsage: DayUsage,
-        outage: TrafficWriter.Outage?,
+        writeError: StoreError?,
         isStoreWorking: Bool,
+        at now: ContinuousClock.Instant,
         isWeCom: (AppID) -> Bool
     ) async -> AlarmBoard.Alarms {
         let isReadable = await readSummaries(isWeCom: isWeCom)
@@ -49,13 +50,11 @@ struct TrafficMonitor {
 
         let alarms = watch.alarms(at: .now) { [clients] in clients[$0, default: []] }
         // An outage of the whole store has an alarm already, so that time does not count.
-        if !isStoreWorking {
-            lastStoreFailure = .now
+        let unexplainedError = isStoreWorking ? writeError : nil
+        guard let error = writeErrors.debounce(unexplainedError, at: now) else {
+            return AlarmBoard.Alarms(shared: alarms)
         }
-        guard let outage else { return AlarmBoard.Alarms(shared: alarms) }
-        let start = max(outage.start, lastStoreFailure ?? outage.start)
-        guard .now - start >= Self.patience else { return AlarmBoard.Alarms(shared: alarms) }
-        return AlarmBoard.Alarms(own: alarms + [.callsUnrecorded(node, outage.error)])
+        return AlarmBoard.Alarms(own: alarms + [.callsUnrecorded(node, error)])
     }
 
     /// Returns false if the store cannot be read.

@@ -11,14 +11,8 @@ import Synchronization
 /// along with the rest of that round. The store may therefore miss some, but never has duplicates. Sightings are safe
 /// to write twice, so they are kept for the next round.
 struct TrafficWriter {
-    /// A period of consecutive failed writes.
-    struct Outage {
-        let start: ContinuousClock.Instant
-        var error: StoreError
-    }
-
     /// Nil if the last write succeeded.
-    private(set) var outage: Outage?
+    private(set) var lastError: StoreError?
     /// The ledger for the day of the most recent requests.
     private(set) var ledger: UsageLedger
 
@@ -62,7 +56,7 @@ struct TrafficWriter {
             total.calls += losses.calls
             total.usage += losses.usage
         }
-        updateOutage()
+        updateLastError()
         return summaries
     }
 
@@ -109,18 +103,14 @@ struct TrafficWriter {
         return failure == nil
     }
 
-    private mutating func updateOutage() {
+    /// Also logs when writes start to fail, and when they recover.
+    private mutating func updateLastError() {
         guard hasTried else { return }
-        guard let failure else {
-            if outage != nil {
-                logger.log(.recordingAgain)
-            }
-            outage = nil
-            return
-        }
-        if outage == nil {
+        if let failure, lastError == nil {
             logger.log(.callsUnrecorded(on: nil, because: failure))
+        } else if failure == nil, lastError != nil {
+            logger.log(.recordingAgain)
         }
-        outage = Outage(start: outage?.start ?? .now, error: failure)
+        lastError = failure
     }
 }

@@ -36,18 +36,20 @@ final class CertificateWatcher: Service {
     }
 
     func run() async throws {
-        var lastSuccess = ContinuousClock.now
+        var debouncer = Debouncer(delay: Self.gracePeriod)
         var loggedKinds: Set<String> = []
 
         while true {
-            var alarms: [Alarm] = []
+            var failure: CertificateFailure?
             do {
                 try await renewIfChanged()
-                lastSuccess = .now
-            } catch let failure as CertificateFailure {
-                if lastSuccess.duration(to: .now) > Self.gracePeriod {
-                    alarms.append(.certificateUnusable(node.state.me.name, role, failure))
-                }
+            } catch let error as CertificateFailure {
+                failure = error
+            }
+
+            var alarms: [Alarm] = []
+            if let failure = debouncer.debounce(failure, at: .now) {
+                alarms.append(.certificateUnusable(node.state.me.name, role, failure))
             }
             if let expiryAlarm {
                 alarms.append(expiryAlarm)

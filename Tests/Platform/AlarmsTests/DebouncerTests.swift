@@ -1,0 +1,16 @@
+import Alarms
+import Testing
+
+@Suite struct DebouncerTests {
+    @Test func `a failure is reported after the delay, which every success restarts`() {
+        let start = ContinuousClock.now
+        var debouncer = Debouncer(delay: .seconds(2))
+        let checks = ["a", "b", nil, "c", "d", "e", nil]
+
+        let reported = checks.enumerated().map { second, failure in
+            debouncer.debounce(failure, at: start + .seconds(second))
+        }
+
+        #expect(reported == [nil, nil, nil, nil, "d", "e", nil])
+    }
+}
