@@ -106,7 +106,7 @@ struct Logins: Sendable {
             let failure = APIError(.badGateway, .loginAnswerUnexpected(status: answer.status))
             requester.attribution.note { facts in
                 facts.errcode = failure.status.code
-                facts.error = failure.message.code
+                facts.error = failure.message
             }
             return Response(failure, to: request)
         }

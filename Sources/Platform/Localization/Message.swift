@@ -48,8 +48,11 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
 
     /// The summary and the advice on one line, for `errmsg` and the log.
     package func sentence(in language: Language = .english) -> String {
-        summary.followed(by: fullAdvice).text(in: language)
+        fullText.text(in: language)
     }
+
+    /// The `sentence` in both languages.
+    package var fullText: Localized { summary.followed(by: fullAdvice) }
 
     /// The advice and the consequence as one phrase.
     package var fullAdvice: Localized? { advice?.followed(by: consequence) ?? consequence }

@@ -75,6 +75,7 @@ import Testing
             ]
             #expect(Set(log.calls.map(\.line)) == expected)
             #expect(Set(log.explanations.keys) == ["gateway.path", "address-not-allowed"])
+            #expect(log.explanations["gateway.path"]?.contains("/cgi-bin/user/get") == true)
         }
     }
 

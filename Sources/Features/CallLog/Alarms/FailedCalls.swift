@@ -1,4 +1,5 @@
 package import KeeperCore
+import Localization
 
 /// The calls through the gateway that an alarm is about.
 package struct FailedCalls: Hashable, Sendable {
@@ -31,6 +32,8 @@ package struct FailedCalls: Hashable, Sendable {
     /// The path and the cause of most of the failures.
     package let path: String
     package let cause: Cause
+    /// What the cause means, if that is known.
+    var explanation: Localized?
     /// The clients with the largest shares, in descending order.
     package var clients: [Share]
 

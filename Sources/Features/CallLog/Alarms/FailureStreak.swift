@@ -2,6 +2,7 @@ import Alarms
 import Basics
 import FoundationEssentials
 import KeeperCore
+import Localization
 
 /// Tracks one app's calls, starting at a failure and for as long as most of them fail.
 struct FailureStreak {
@@ -20,13 +21,16 @@ struct FailureStreak {
         var clients: [String: Counts] = [:]
         /// The number of failures of each kind.
         var symptoms: [Symptom: Int] = [:]
+        var explanations: [Symptom: Localized] = [:]
 
         mutating func add(_ call: CallRecord, hasFailed: Bool) {
             let counts = Counts(calls: call.count, failed: hasFailed ? call.count : 0)
             total = total + counts
             clients[call.client] = clients[call.client, default: Counts()] + counts
             if hasFailed {
-                symptoms[Symptom(path: call.path, cause: call.cause), default: 0] += call.count
+                let symptom = Symptom(path: call.path, cause: call.cause)
+                symptoms[symptom, default: 0] += call.count
+                explanations[symptom] = explanations[symptom] ?? call.explanation
             }
 
             if clients.count > maxNames, let least = clients.min(by: { $0.value.failed < $1.value.failed }) {
@@ -34,6 +38,7 @@ struct FailureStreak {
             }
             if symptoms.count > maxNames, let rarest = symptoms.min(by: { $0.value < $1.value }) {
                 symptoms[rarest.key] = nil
+                explanations[rarest.key] = nil
             }
         }
     }
@@ -102,7 +107,8 @@ struct FailureStreak {
         let shares = clients.map { FailedCalls.Share(client: $0.key, calls: $0.value.calls, failed: $0.value.failed) }
         let worstFirst = shares.filter { $0.failed > 0 }.sorted { ($1.failed, $0.client) < ($0.failed, $1.client) }
         let named = Array(worstFirst.prefix(FailedCalls.maxClients))
-        let calls = FailedCalls(app: app, path: symptom.path, cause: symptom.cause, clients: named)
+        var calls = FailedCalls(app: app, path: symptom.path, cause: symptom.cause, clients: named)
+        calls.explanation = recentSlices(at: now).compactMap { $0.explanations[symptom] }.last
         return .callsFailing(calls, percent: total.failed * 100 / total.calls)
     }
 
@@ -118,8 +124,10 @@ struct FailureStreak {
         recentSlices(at: now).map(\.total).reduce(Counts(), +)
     }
 
-    private func recentSlices(at now: Date) -> some Sequence<Slice> {
-        slices.filter { Self.isInWindow($0.key, at: now) }.values
+    /// The slices in the window, oldest first.
+    private func recentSlices(at now: Date) -> [Slice] {
+        let recent = slices.filter { Self.isInWindow($0.key, at: now) }
+        return recent.sorted { $0.key < $1.key }.map(\.value)
     }
 
     private static func isInWindow(_ index: Int, at now: Date) -> Bool {

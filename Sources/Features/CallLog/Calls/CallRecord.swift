@@ -1,5 +1,6 @@
 import Basics
 package import FoundationEssentials
+package import Localization
 
 /// One entry in the call log: a request to WeChat through the gateway, and its result.
 package struct CallRecord: Hashable, Sendable {
@@ -21,6 +22,8 @@ package struct CallRecord: Hashable, Sendable {
     package var milliseconds = 0
     /// The code of our own error, if we rejected the call, could not send it or got no response.
     package var error: String?
+    /// The `errmsg` that the caller received for that error.
+    package var errorMessage: Localized?
     /// How many calls this entry represents, which is more than one only in a summary.
     var count = 1
 
@@ -36,38 +39,15 @@ package struct CallRecord: Hashable, Sendable {
 
     var startedAt: Date { Date(unixMilliseconds: at.unixMilliseconds - milliseconds) }
 
+    /// What the failure means and what to do about it, if that is known.
+    var explanation: Localized? {
+        error == nil ? Explanation.of(errcode: errcode) : errorMessage
+    }
+
     /// Why the call failed, if it did.
     var cause: FailedCalls.Cause {
         if let error { return .own(code: error) }
         return errcode == 0 ? .status(status) : .errcode(errcode)
-    }
-}
-
-// MARK: The stored form
-
-extension CallRecord {
-    private static let fieldCount = 11
-
-    var fields: [String] {
-        [
-            String(at.unixMilliseconds), node, client, app, path, String(status), String(errcode), rid ?? "",
-            String(milliseconds), error ?? "", String(count),
-        ]
-    }
-
-    /// Parses the stored fields, or returns nil if one is missing or malformed.
-    init?(fields: [String]) {
-        guard fields.count >= Self.fieldCount, let time = Int(fields[0]) else { return nil }
-        guard let status = Int(fields[5]), let errcode = Int(fields[6]) else { return nil }
-        guard let milliseconds = Int(fields[8]), let count = Int(fields[10]) else { return nil }
-        self.init(at: Date(unixMilliseconds: time), client: fields[2], app: fields[3], path: fields[4])
-        self.node = fields[1]
-        self.status = status
-        self.errcode = errcode
-        self.rid = fields[7].isEmpty ? nil : fields[7]
-        self.milliseconds = milliseconds
-        self.error = fields[9].isEmpty ? nil : fields[9]
-        self.count = count
     }
 }
 

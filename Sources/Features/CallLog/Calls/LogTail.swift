@@ -39,8 +39,8 @@ struct LogTail {
             batches = batches[(index + 1)...]
         }
         lastBatch = batches.last ?? lastBatch
-        let lines = batches.flatMap { keyring.decryptTable($0.text, context: log.context) }
-        return Step(calls: lines.compactMap(CallRecord.init(fields:)), hasMore: page.hasMore && !batches.isEmpty)
+        let tables = batches.map { keyring.decryptTable($0.text, context: log.context) }
+        return Step(calls: tables.flatMap(CallTable.calls(in:)), hasMore: page.hasMore && !batches.isEmpty)
     }
 }
 

@@ -76,7 +76,7 @@ extension Message {
 
     static func callsFailing(_ calls: FailedCalls, percent: Int) -> Message {
         let clients = calls.clientList
-        let explanation = calls.cause.explanation
+        let explanation = calls.explanation
         return Message(
             code: "calls-failing",
             severity: .critical,
@@ -176,14 +176,6 @@ extension FailedCalls.Cause: Localizable {
         case .errcode(let errcode): "errcode \(errcode)"
         case .status(let status): "HTTP \(status)"
         case .own(let code): code.text(in: language)
-        }
-    }
-
-    fileprivate var explanation: Localized? {
-        switch self {
-        case .errcode(let errcode): Explanation.of(errcode: errcode)
-        case .own(let code): Explanation.of(ownError: code)
-        case .status: nil
         }
     }
 }

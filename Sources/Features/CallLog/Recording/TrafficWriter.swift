@@ -75,7 +75,7 @@ struct TrafficWriter {
         var droppedCount = 0
         for batch in calls.chunks {
             let isWritten = await attempt { writer throws(StoreError) in
-                let text = writer.keyring.encryptTable(batch.map(\.fields), context: log.context)
+                let text = writer.keyring.encryptTable(CallTable.rows(for: batch), context: log.context)
                 try await writer.store.append(text, count: batch.count, to: log)
             }
             droppedCount += isWritten ? 0 : batch.count

@@ -6,7 +6,7 @@ import Localization
 package struct CallsDocument: Codable, Sendable {
     /// Newest first.
     package var calls: [Call]
-    /// What the failures among them mean and what to do, by `explanationKey`.
+    /// Explains the newest failure of each kind, keyed by `explanationKey`.
     package var explanations: [String: String]
 
     /// The JSON form of a `CallRecord`, which documents the fields.
@@ -30,8 +30,8 @@ package struct CallsDocument: Codable, Sendable {
     init(_ records: [CallRecord], in language: Language) {
         calls = records.map(Call.init)
         explanations = [:]
-        for call in calls where explanations[call.explanationKey] == nil {
-            explanations[call.explanationKey] = call.explanation?.text(in: language)
+        for (call, record) in zip(calls, records) where explanations[call.explanationKey] == nil {
+            explanations[call.explanationKey] = record.explanation?.text(in: language)
         }
     }
 }
@@ -48,10 +48,5 @@ extension CallsDocument.Call {
         rid = record.rid
         ms = record.milliseconds
         error = record.error
-    }
-
-    fileprivate var explanation: Localized? {
-        guard let error else { return Explanation.of(errcode: errcode) }
-        return Explanation.of(ownError: error)
     }
 }

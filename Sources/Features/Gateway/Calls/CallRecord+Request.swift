@@ -32,11 +32,13 @@ extension CallRecord {
         milliseconds = Int(duration.milliseconds)
         if let failure {
             errcode = failure.errcode ?? failure.status.code
-            error = facts.error ?? failure.message.code
         } else {
             errcode = facts.errcode
             rid = facts.rid
-            error = facts.error
+        }
+        if let message = failure?.message ?? facts.error {
+            error = message.code
+            errorMessage = message.fullText
         }
     }
 

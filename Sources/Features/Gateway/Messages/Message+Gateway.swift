@@ -276,6 +276,18 @@ extension Message {
         )
     }
 
+    package static func callNotSent(cause: Message) -> Message {
+        Message(
+            code: "not-sent",
+            severity: .warning,
+            summary: Localized(
+                en: "the call was not sent and is safe to retry: \(cause)",
+                zh: "请求没有发出，可以放心重试：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
     package static func callUnanswered(detail: String) -> Message {
         Message(
             code: "gateway.no-response",

@@ -104,10 +104,12 @@ final class Upstream: Sendable {
 
     private func failure(of call: Call, after error: CurlError) -> APIError {
         counter.count(call, as: error.wasSent ? .noAnswer : .notSent)
-        if !error.wasSent {
-            call.requester.attribution.note { $0.error = "not-sent" }
-        }
-        let message = error.wasSent ? .callUnanswered(detail: "\(error)") : error.fetchFailure.message
+        let message: Message =
+            if error.wasSent {
+                .callUnanswered(detail: "\(error)")
+            } else {
+                .callNotSent(cause: error.fetchFailure.message)
+            }
         if error.cause != .cancelled {
             log.warn(message, metadata: call.metadata)
         }

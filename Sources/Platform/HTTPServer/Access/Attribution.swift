@@ -1,5 +1,6 @@
 package import KeeperConfiguration
 package import KeeperCore
+package import Localization
 import Synchronization
 
 /// What is known about a request so far, for the call log and usage statistics.
@@ -16,8 +17,8 @@ package final class Attribution: Sendable {
         /// The errcode of WeChat's last response.
         package var errcode = 0
         package var rid: String?
-        /// The code of one of our own errors, for cases where the thrown `APIError` does not carry it.
-        package var error: String?
+        /// One of our own errors that was returned as a response instead of being thrown.
+        package var error: Message?
     }
 
     private let current = Mutex(Facts())

@@ -1,0 +1,58 @@
+import Basics
+import FoundationEssentials
+import Localization
+
+/// The stored form of a batch of calls: one row per distinct error message, followed by one row per call.
+///
+/// Calls refer to messages by index, because a message is several times as long as a call and tends to repeat.
+enum CallTable {
+    /// Keeps a batch below `MAX_BATCH_BYTES` in `traffic.lua`, at the cost of any further messages.
+    private static let maxMessages = 16
+    private static let fieldsPerMessage = 2
+    private static let fieldsPerCall = 12
+
+    static func rows(for calls: [CallRecord]) -> [[String]] {
+        let messages = Array(Set(calls.compactMap(\.errorMessage)).prefix(maxMessages))
+        return messages.map(row(for:)) + calls.map { row(for: $0, messages: messages) }
+    }
+
+    /// Parses a table, skipping malformed rows.
+    static func calls(in rows: [[String]]) -> [CallRecord] {
+        let messages = rows.prefix { $0.count == fieldsPerMessage }.map { row in
+            Localized(en: "\(verbatim: row[0])", zh: "\(verbatim: row[1])")
+        }
+        return rows.dropFirst(messages.count).compactMap { call(in: $0, messages: messages) }
+    }
+
+    private static func row(for message: Localized) -> [String] {
+        [message.text(in: .english), message.text(in: .chinese)]
+    }
+
+    private static func row(for call: CallRecord, messages: [Localized]) -> [String] {
+        let messageIndex = messages.firstIndex { $0 == call.errorMessage }
+        return [
+            String(call.at.unixMilliseconds), call.node, call.client, call.app, call.path, String(call.status),
+            String(call.errcode), call.rid ?? "", String(call.milliseconds), call.error ?? "", String(call.count),
+            messageIndex?.description ?? "",
+        ]
+    }
+
+    private static func call(in row: [String], messages: [Localized]) -> CallRecord? {
+        guard row.count >= fieldsPerCall, let time = Int(row[0]) else { return nil }
+        guard let status = Int(row[5]), let errcode = Int(row[6]) else { return nil }
+        guard let milliseconds = Int(row[8]), let count = Int(row[10]) else { return nil }
+
+        var call = CallRecord(at: Date(unixMilliseconds: time), client: row[2], app: row[3], path: row[4])
+        call.node = row[1]
+        call.status = status
+        call.errcode = errcode
+        call.rid = row[7].isEmpty ? nil : row[7]
+        call.milliseconds = milliseconds
+        call.error = row[9].isEmpty ? nil : row[9]
+        call.count = count
+        if let index = Int(row[11]), messages.indices.contains(index) {
+            call.errorMessage = messages[index]
+        }
+        return call
+    }
+}
