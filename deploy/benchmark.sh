@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Measures wxkeeper's CPU time per request against nginx, for the ways in which programs use it. A whole run takes about
+# Measures wxkeeper's CPU time per request against nginx, for typical client workloads. A full run takes about
 # three minutes, and exits with 1 if a request fails or a target is missed. docs/performance.md explains the rows.
 #
 #   --program FILE    The wxkeeper to measure. Default: a new release build.
 #   --rows REGEX      Only the rows whose names match, such as 'kept http ' or 'gateway'.
-#   --seconds N       For how long each server is measured per row, in rounds of one second. Default: 4.
+#   --seconds N       How long each server is measured per row, in rounds of one second. Default: 4.
 #   --transfers N     Also send N files of 20 MB up and down through the gateway at once. Needs N x 40 MB in /var/tmp.
 #   --port N          The first of six free ports on 127.0.0.1. Default: 12130.
 set -euo pipefail
@@ -64,7 +64,7 @@ check_machine() {
 # ---- The servers ----
 #
 # There are three, each with HTTP and HTTPS: `wxkeeper`, the `nginx` that it is compared with, and another nginx that
-# plays `wechat`. Both arrays have keys such as "nginx https".
+# simulates `wechat`. Both arrays have keys such as "nginx https".
 
 declare -A port pid
 
@@ -79,7 +79,7 @@ assign_ports() {
     done
 }
 
-# The server that is measured gets the first processor. The load and WeChat get the last.
+# The server under test gets the first CPU. The load generator and WeChat get the last.
 assign_processors() {
     local allowed
     allowed=$(awk '/Cpus_allowed_list/ { print $2 }' /proc/self/status)
@@ -112,7 +112,7 @@ fetch() {
     taskset -c "$load_cpu" curl --no-progress-meter --fail --noproxy '*' --cacert cert.pem "$@"
 }
 
-# wait_for URL TEXT: waits until the answer contains the text.
+# wait_for URL TEXT: waits until the response contains the text.
 wait_for() {
     for _ in {1..150}; do
         if [[ $(fetch "$1" 2>/dev/null) == *"$2"* ]]; then
@@ -124,7 +124,7 @@ wait_for() {
     fail 1 "a server did not become ready"
 }
 
-# start_nginx SERVER CPU OTHER_PATHS: answers the paths for credentials with fixed texts. OTHER_PATHS is the
+# start_nginx SERVER CPU OTHER_PATHS: serves static responses on the credential paths. OTHER_PATHS is the
 # configuration for everything else.
 start_nginx() {
     local server=$1 cpu=$2 other_paths=$3
@@ -185,7 +185,7 @@ start_wechat() {
             default_type application/octet-stream;
             add_header Content-Disposition attachment;
         }
-        # A fixed text would be sent before the upload has arrived. A proxy reads all of it first.
+        # A static response would be sent before the upload has arrived. A proxy reads all of it first.
         location = /cgi-bin/media/upload {
             proxy_pass http://wechat_http/;
             proxy_pass_request_body off;
@@ -198,7 +198,7 @@ start_reference() {
     start_nginx nginx "$server_cpu" 'location / { proxy_pass $scheme://wechat_$scheme; }'
 }
 
-# start_wxkeeper SCHEME: a node speaks that scheme to its callers and to WeChat.
+# start_wxkeeper SCHEME: the node uses that scheme for both its callers and WeChat.
 start_wxkeeper() {
     local scheme=$1
     local tls=
@@ -313,7 +313,7 @@ print_row() {
     printf '%-42s %11.1f %11.1f %7.2f %7.1f%s\n' "$@" "$verdict"
 }
 
-# row KIND SCHEME REQUEST MAX_RATIO LOAD: measures both servers in turns, and prints the round with the median ratio.
+# row KIND SCHEME REQUEST MAX_RATIO LOAD: measures both servers in turn, and prints the round with the median ratio.
 # A machine's speed drifts, so only figures from the same round are compared.
 row() {
     local name="$1 $2 $3" scheme=$2 max_ratio=$4 load=$5

@@ -10,13 +10,13 @@
 #   docker compose --file deploy/compose.yaml up --detach --wait
 #   curl -H 'Authorization: Bearer CLIENT_KEY' http://127.0.0.1:2130/token
 #
-# Add more apps and clients on the page, or mount a configuration file: docs/configuration.md. Each node keeps its copy
-# of what you add, and its undelivered callbacks, in a volume, so `down --volumes` deletes them for good.
+# Add more apps and clients in the console, or mount a configuration file: docs/configuration.md. Each node keeps a copy
+# of what you add, and its undelivered callbacks, in a volume, so `down --volumes` deletes them permanently.
 name: wxkeeper
 
 x-node: &node
   image: wxkeeper:0.1.0
-  # No registry has this image.
+  # This image is not published to any registry.
   pull_policy: never
   depends_on: { redis: { condition: service_healthy } }
   restart: unless-stopped

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds and starts a whole cluster on this machine: three nodes, Redis, HAProxy and a simulated WeChat.
-# Ctrl-C ends everything. Arguments go to `wxkeeper-lab demo`.
+# Ctrl-C stops everything. Arguments go to `wxkeeper-lab demo`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -14,7 +14,7 @@ announce "Step 1 of 4: fetching the dependencies"
 deploy/scripts/install.sh
 swift package resolve
 
-# The flags are the same as in test.sh, so that neither script compiles again what the other has built.
+# The flags are the same as in test.sh, so that neither script recompiles what the other has built.
 announce "Step 2 of 4: building wxkeeper and its libraries, which takes most of the time"
 deploy/scripts/build.sh --product wxkeeper
 

@@ -1,4 +1,4 @@
-# The program, its libraries and the CA certificates; no shell, and no root user.
+# The program, its libraries and the CA certificates, with no shell and no root user.
 #
 #   docker build --file deploy/docker/Dockerfile --tag wxkeeper:0.1.0 .
 #   docker run --read-only --volume /var/tmp --volume wxkeeper:/var/lib/wxkeeper --publish 127.0.0.1:2130:2130 \
@@ -17,7 +17,7 @@ RUN deploy/scripts/package.sh \
     && deploy/scripts/list-components.sh /tree/usr/bin/wxkeeper /components \
     && mkdir /state
 
-# What a release needs besides the image: `docker build --target artifacts --output FOLDER`.
+# The other release artifacts: `docker build --target artifacts --output FOLDER`.
 FROM scratch AS artifacts
 COPY --from=build /source/.build/packages /packages
 COPY --from=build /components /components

@@ -7,7 +7,8 @@
 #     --from-literal=admin-key="$(openssl rand -hex 32)"
 #   kubectl apply --kustomize deploy/kubernetes
 #
-# Log in to the page with: kubectl get secret wxkeeper --output 'go-template={{index .data "admin-key" | base64decode}}'
+# To get the key for the console:
+#   kubectl get secret wxkeeper --output 'go-template={{index .data "admin-key" | base64decode}}'
 # Each node claims a volume of the default storage class.
 # To change the namespace or the number of replicas, use this folder as the base of an overlay.
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -1,4 +1,4 @@
-# In: this namespace and those labelled `wxkeeper: callers`. Out: other nodes, DNS, Redis and HTTPS.
+# Ingress: this namespace and those labelled `wxkeeper: callers`. Egress: other nodes, DNS, Redis and HTTPS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# For callers: http://wxkeeper:2130. Any node that is ready answers.
+# For callers: http://wxkeeper:2130. Routes to any ready node.
 apiVersion: v1
 kind: Service
 metadata:

@@ -10,7 +10,7 @@ apps:
   - appid: wx0123456789abcdef
     secret: { file: /run/secrets/wxkeeper/appsecret }
 clients:                        # wxkeeper keygen --id shop
-  - id: admin                   # adds apps and clients, on the page or with `wxkeeper client add`
+  - id: admin                   # adds apps and clients, in the console or with `wxkeeper client add`
     key: { file: /run/secrets/wxkeeper/admin-key }
     apps: all
     can: [admin]

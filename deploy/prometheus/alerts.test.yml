@@ -71,7 +71,7 @@ tests:
       - { series: 'wxkeeper_alarms{job="replies-failing",kind="replies-failing"}', values: '_x4 1x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 45s, exp_samples: [] }
-      # Faults that may pass by themselves are still pending.
+      # Faults that may be transient are still pending.
       - expr: 'count by (job) (ALERTS{alertstate="pending"})'
         eval_time: 1m45s
         exp_samples:
@@ -135,14 +135,14 @@ tests:
           - exp_labels: { job: no-token, severity: critical }
             exp_annotations:
               summary: 'Missing tokens or tickets: 7'
-              description: 'Callers get 503. The console says why. Affected: wx1 '
+              description: 'Callers get 503. See the console for the cause. Affected: wx1 '
               runbook: docs/operating.md#alarms
       - alertname: WxkeeperCredentialsRejected
         eval_time: 8m
         exp_alerts:
           - exp_labels: { job: credentials-rejected, severity: critical }
             exp_annotations:
-              summary: 'Apps whose appid or AppSecret WeChat rejects: 1'
+              summary: 'Apps with an appid or AppSecret rejected by WeChat: 1'
               description: "Correct the configuration on every node and reload. Affected: wx1 (40125) "
               runbook: docs/operating.md#alarms
 
@@ -179,7 +179,7 @@ tests:
           - exp_labels: { namespace: prod, job: w, severity: critical }
             exp_annotations:
               summary: 'Missing tokens or tickets: 5'
-              description: 'Callers get 503. The console says why. Affected: wx1 '
+              description: 'Callers get 503. See the console for the cause. Affected: wx1 '
               runbook: docs/operating.md#alarms
 
   - name: a leader that only Prometheus cannot reach still counts

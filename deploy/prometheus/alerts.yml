@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus; add this file to rule_files, and scrape all nodes of a cluster in one job.
+# Alerting rules for Prometheus. Add this file to rule_files, and scrape all nodes of a cluster in one job.
 #
 # `critical` means that callers are failing or soon will. `warning` can wait until the morning.
 # Many kinds of wxkeeper_alarms have a series only while they are raised, so test for `> 0`, never for `== 0`.
@@ -16,12 +16,12 @@ groups:
         annotations:
           summary: No node can be scraped
           description: >-
-            All nodes are down, Prometheus cannot reach them, or its key is refused. Run wxkeeper health --url
+            All nodes are down, Prometheus cannot reach them, or its key is rejected. Run wxkeeper health --url
             URL.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperNoLeader
-        # Another node must miss the leader too, since Prometheus alone may be unable to reach it.
+        # Require a node's alarm too, because the leader may be unreachable only from Prometheus.
         expr: >-
           sum by (namespace, job) (wxkeeper_leader) == 0
           and max by (namespace, job) (wxkeeper_alarms{kind="no-leader"}) > 0
@@ -33,7 +33,7 @@ groups:
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperNoToken
-        # While nodes reach Redis but none leads, nobody has alarms about apps: go by the node that lacks the fewest.
+        # With Redis up but no leader, no node reports app alarms, so use the node with the fewest missing tokens.
         expr: >-
           sum by (namespace, job) (wxkeeper_alarms{kind="no-token"}) > 0
           or (
@@ -44,12 +44,12 @@ groups:
         annotations:
           summary: 'Missing tokens or tickets: {{ $value }}'
           description: >-
-            Callers get 503. The console says why. Affected:
+            Callers get 503. See the console for the cause. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_ttl_seconds{namespace=%q,job=%q} == 0) + 1)" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperTokenExpiring
-        # Classic tokens are renewed at half their life, stable ones five minutes before they expire.
+        # Classic tokens are renewed at half their lifetime, stable ones five minutes before they expire.
         expr: >-
           min by (namespace, job, type) (
             wxkeeper_credential_min_ttl_seconds{type="classic"} < 900
@@ -58,7 +58,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'A token expires in {{ humanizeDuration $value }} and has not been renewed'
-          description: Callers will get 503 when it expires. The console says why renewal fails.
+          description: Callers will get 503 when it expires. The console shows why renewal is failing.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperCredentialsRejected
@@ -66,7 +66,7 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'Apps whose appid or AppSecret WeChat rejects: {{ $value }}'
+          summary: 'Apps with an appid or AppSecret rejected by WeChat: {{ $value }}'
           description: >-
             Correct the configuration on every node and reload. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_errcode{namespace=%q,job=%q} > 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} ({{ .Value }}) {{ end }}
@@ -89,14 +89,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Nodes that get errors from Redis: {{ $value }}'
-          description: Redis may be full or read-only, or the user lacks a permission. The console says which.
+          description: Redis may be full or read-only, or the user may lack a permission. See the console for details.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperRedisForeignData
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-foreign-data"}) > 0
         labels: { severity: critical }
         annotations:
-          summary: Redis holds data that no node of this cluster wrote
+          summary: Redis contains data that was not written by this cluster
           description: >-
             Check that all nodes with this cluster.name have the same cluster.secret. If they do, change the
             Redis password.
@@ -129,7 +129,7 @@ groups:
         annotations:
           summary: 'Apps whose token cannot be renewed: {{ $value }}'
           description: >-
-            The leader keeps trying. Affected, with their errcodes (-1: no answer):
+            The leader keeps retrying. Affected, with their errcodes (-1: no response):
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_errcode{namespace=%q,job=%q} != 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} ({{ .Value }}) {{ end }}
           runbook: docs/operating.md#alarms
 
@@ -137,9 +137,9 @@ groups:
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="external-rotation"}) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'Apps whose token ended early: {{ $value }}'
+          summary: 'Apps whose token was invalidated early: {{ $value }}'
           description: >-
-            Another program probably fetches tokens. Make it use wxkeeper, and check that all nodes have the
+            Another program is probably fetching tokens. Switch it to wxkeeper, and check that all nodes have the
             same cluster.redis. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_external_rotations{namespace=%q,job=%q} > 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
           runbook: docs/operating.md#alarms
@@ -150,7 +150,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Missing nodes: {{ $value }}'
-          description: The console names them. Start them, or check their connection to Redis.
+          description: The console lists them. Start them, or check their connection to Redis.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperNodeNotReady
@@ -159,7 +159,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} is not ready'
-          description: The load balancer sends it no callers. Its console says why.
+          description: The load balancer is not sending it traffic. See its console for the cause.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperAppsDiffer
@@ -168,7 +168,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The nodes have different apps
-          description: The console names the node and the app. Make them the same, then reload.
+          description: The console shows the node and the app. Make the configurations match, then reload.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperClientsDiffer
@@ -178,15 +178,15 @@ groups:
         annotations:
           summary: The nodes have different clients
           description: >-
-            A key that was removed works as long as any node lists it. The console names the node and the client.
+            A removed key stays valid as long as any node lists it. The console shows the node and the client.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperReloadFailed
         expr: wxkeeper_alarms{kind="reload-failed"} > 0
         labels: { severity: critical }
         annotations:
-          summary: 'The node at {{ $labels.instance }} refused its new configuration'
-          description: It keeps the previous one, and may not start again. Its log lists the mistakes; correct them and reload.
+          summary: 'The node at {{ $labels.instance }} rejected its new configuration'
+          description: It is using the previous one and may fail to restart. Fix the errors in its log, then reload.
           runbook: docs/operating.md#a-reload-failed
 
       - alert: WxkeeperWebhookFailing
@@ -195,7 +195,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot deliver its alarms'
-          description: Its console shows what the webhook answers. Correct that, then run wxkeeper alarm test.
+          description: Its console shows the webhook's response. Fix the cause, then run wxkeeper alarm test.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperDuplicateNodeName
@@ -213,7 +213,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A certificate of the node at {{ $labels.instance }} expires within 14 days'
-          description: The console says which. Replace its files; the node picks them up by itself.
+          description: The console shows which one. Replace its files, and the node reloads them automatically.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperCertificateExpired
@@ -221,7 +221,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'A certificate of the node at {{ $labels.instance }} has expired'
-          description: The console says which. Replace its files; the node picks them up by itself.
+          description: The console shows which one. Replace its files, and the node reloads them automatically.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperCertificateUnusable
@@ -230,7 +230,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot use its certificate files'
-          description: It keeps the previous certificate, and would not start again. The console says what is wrong.
+          description: It is using the previous certificate and would fail to restart. See the console for the cause.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperAddressRejected
@@ -238,8 +238,8 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'WeChat refuses gateway calls from {{ $labels.instance }}'
-          description: That node's console names the address and where to allow it.
+          summary: 'WeChat is rejecting gateway calls from {{ $labels.instance }}'
+          description: That node's console shows the address and where to allow it.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperStateFile
@@ -252,13 +252,13 @@ groups:
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperQuotaExceeded
-        # A single burst beyond a limit per minute raises the alarm for less than a minute.
+        # A single burst over a per-minute limit raises the alarm for less than a minute.
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="quota-exceeded"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'Paths that WeChat refuses because they were called too often: {{ $value }}'
-          description: The console names the app, the path and the clients that called most. Stop or limit them.
+          summary: 'Paths that exceeded a WeChat quota or rate limit: {{ $value }}'
+          description: The console shows the app, the path and the busiest clients. Stop or rate-limit them.
           runbook: docs/calls.md#who-used-the-quota-up
 
       - alert: WxkeeperCallsFailing
@@ -266,7 +266,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Apps whose gateway calls have mostly failed for five minutes: {{ $value }}'
-          description: The console names the app, the path and the clients. wxkeeper calls --failed says why.
+          description: The console shows the app, the path and the clients. Run wxkeeper calls --failed for details.
           runbook: docs/calls.md#why-did-this-call-fail
 
       - alert: WxkeeperCallLogFailing
@@ -275,7 +275,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot record its calls'
-          description: Calls are served, but the call log and the usage lack them. Its console says why.
+          description: Calls are served, but missing from the call log and usage. See its console for the cause.
           runbook: docs/calls.md#where-it-is-kept
 
       - alert: WxkeeperEventsWaiting
@@ -283,7 +283,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Subscribers whose events have waited five minutes: {{ $value }}'
-          description: The console names them, with the last error.
+          description: The console lists them with their last error.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperEventsLost
@@ -298,7 +298,7 @@ groups:
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="inbox-filling"}) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'The space for waiting events is running out'
+          summary: 'Space for pending events is running out'
           description: A node has used half of node.inbox-size, or a pull subscriber's queue in Redis is full.
           runbook: docs/callbacks.md#when-something-is-wrong
 
@@ -308,7 +308,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Nodes that cannot store or queue events: {{ $value }}'
-          description: The console says whether the disk or Redis is at fault.
+          description: The console shows whether the disk or Redis is at fault.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperPushesRejected
@@ -316,8 +316,8 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: 'Pushes from WeChat keep being refused'
-          description: The keys may differ from those in WeChat's console. The console names the app.
+          summary: 'Callbacks from WeChat are being rejected'
+          description: The keys may differ from those in WeChat's console. The wxkeeper console shows the app.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperRepliesFailing
@@ -325,5 +325,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Users get no reply from a subscriber'
-          description: A reply was late or unusable, or the subscriber that must answer has failed. See the console.
+          description: A reply was late or unusable, or the subscriber responsible for replies has failed. See the console.
           runbook: docs/callbacks.md#when-something-is-wrong

@@ -21,7 +21,7 @@ flags=(
     -Xlinker --no-export-dynamic
     -Xlinker --icf=all
     -Xlinker -z -Xlinker pack-relative-relocs
-    # Symbols are resolved at the start, so that the table of their addresses can be made read-only.
+    # Symbols are resolved at startup, so that the GOT can be made read-only (full RELRO).
     -Xlinker -z -Xlinker now
 )
 swift build --configuration release --product wxkeeper "${flags[@]}"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Records in FOLDER what PROGRAM and its image are made of, in files from which a scanner can write an SBOM.
+# Lists the components of PROGRAM and its image in FOLDER, so that a scanner can generate an SBOM.
 #
 #   deploy/scripts/list-components.sh PROGRAM FOLDER
 #
@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../.."
 print_debian_packages() {
     local library
     for library in $(ldd "$program" | grep --only-matching '/[^ ]*'); do
-        # dpkg may know a library under /lib or /usr/lib, so search by its name. It answers "PACKAGE:ARCH: PATH".
+        # dpkg may know a library under /lib or /usr/lib, so search by its name. It prints "PACKAGE:ARCH: PATH".
         dpkg-query --search "*/$(basename "$(realpath "$library")")" | cut --delimiter=: --fields=1
     done
     # The first two are linked statically.

@@ -31,7 +31,7 @@ enum Commit {
     static let id = \"$commit\"
 }"
 
-# Writing the same text again would make SwiftPM compile the program again.
+# Rewriting an unchanged file would make SwiftPM recompile the program.
 mkdir -p "$folder"
 if [ "$(cat "$folder/Commit.swift" 2>/dev/null)" != "$source" ]; then
     printf '%s\n' "$source" >"$folder/Commit.swift"

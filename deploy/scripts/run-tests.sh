@@ -15,7 +15,7 @@
 #   standard     The first five.
 #   all          All but the benchmarks.
 #
-# The groups take turns, because tests that only compute would starve those that wait for a server.
+# The groups run one at a time, because CPU-bound tests would starve those that wait for a server.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 

@@ -68,7 +68,7 @@ def forgeries(elements):
 
 
 def make_pushes(count, kind):
-    """Texts go to the subscriber that replies, and images to one that never fetches."""
+    """Texts go to the subscriber that replies, and images to a pull subscriber that never polls."""
     pushes = []
     for _ in range(count):
         text, timestamp, signature = seal(message(kind))
@@ -83,7 +83,7 @@ async def read_http(reader):
 
 
 async def answer(reader, writer):
-    """Answers a push with a sealed reply, and anything else with a token."""
+    """Responds to a push with an encrypted reply, and to anything else with a token."""
     text, timestamp, signature = seal(message("text"))
     reply = (
         f"<xml><Encrypt>{text}</Encrypt><MsgSignature>{signature}</MsgSignature>"
@@ -119,7 +119,7 @@ async def send(port, pushes, expected, rate=None, connections=CONNECTIONS):
 
 
 def read_tokens(port):
-    """Returns the sorted delays of about 200 reads a second. It fails if one does, or if the node stops leading."""
+    """Returns the sorted delays of about 200 reads a second. Fails if a read fails or the lease is lost."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=10)
 
     def get(target):
@@ -140,7 +140,7 @@ def read_tokens(port):
 
 
 async def flood(title, port, flooded_port, pushes, expected, connections=CONNECTIONS):
-    """The reader has a process of its own, or it would wait for this one's event loop."""
+    """The reader runs in a separate process so that it does not wait for this one's event loop."""
     with concurrent.futures.ProcessPoolExecutor(1) as pool:
         reading = pool.submit(read_tokens, port)
         pushes_meanwhile = itertools.takewhile(lambda _: not reading.done(), pushes)
@@ -216,7 +216,7 @@ clients:
         for name, flooded in (("node.public", public_port), ("node.listen", port)):
             await flood(f"beside genuine pushes to {name}", port, flooded, make_pushes(20_000, "text"), b"Encrypt")
             await flood(f"beside forged pushes to {name}", port, flooded, forgeries(1), b"403")
-            # A node takes eight large bodies at once from one address.
+            # A node accepts eight concurrent large bodies from one address.
             await flood(f"beside forged pushes of 230 KB to {name}", port, flooded, forgeries(4900), b"403", 7)
 
         pushes = make_pushes(BACKLOG, "image")

@@ -1,8 +1,8 @@
--- The script for wrk that deploy/benchmark.sh runs. It sends one request again and again, with the headers of an SDK
--- and a new traceparent each time, and prints the server's CPU time per answer. It fails unless all are successes.
+-- The script for wrk that deploy/benchmark.sh runs. It sends one request repeatedly, with the headers of an SDK
+-- and a new traceparent each time, and prints the server's CPU time per response. It fails if any request fails.
 --
 -- The environment describes the request: TARGET, BODY (empty for a GET), HEADER (one more, or empty) and EXPECTED
--- (text that only a successful answer contains). SERVER_PID is the process to measure.
+-- (text that only a successful response contains). SERVER_PID is the process to measure.
 
 local target = os.getenv("TARGET")
 local body = os.getenv("BODY")
@@ -37,7 +37,7 @@ local function server_cpu_time()
     return microseconds(clock[0])
 end
 
--- What follows runs in wrk's one worker thread. `done` reads these three global variables from there.
+-- The code below runs in wrk's one worker thread. `done` reads these three global variables from there.
 
 cpu_time_after_warm_up = nil
 answers_after_warm_up = 0
@@ -74,7 +74,7 @@ function request()
 end
 
 function response(status, _, answer)
-    -- The status alone says too little, because WeChat's paths report errors with HTTP 200.
+    -- The status alone is not enough, because WeChat's paths report errors with HTTP 200.
     local is_success = status == 200 and answer:find(expected, 1, true)
     if not is_success and not first_failure then
         first_failure = "HTTP " .. status .. " " .. answer
@@ -87,7 +87,7 @@ function response(status, _, answer)
     end
 end
 
--- What follows runs in wrk's main thread.
+-- The code below runs in wrk's main thread.
 
 local worker
 
