@@ -54,7 +54,7 @@ package final class Batcher<Item: Sendable, Output: Sendable>: Sendable {
         }
         // Batches run in a separate task, so that one caller's cancellation cannot affect the others.
         if wasIdle {
-            Task(executorPreference: thread) { await processQueue() }
+            Task(executorPreference: thread) { await self.processQueue() }
         }
     }
 
