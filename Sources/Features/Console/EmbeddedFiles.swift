@@ -27,12 +27,12 @@ enum EmbeddedFiles {
     /// The page's scripts, which become one module; `main.js` starts the page, so it comes last.
     private static let scripts = [
         PackageResources.dom_js,
-        PackageResources.words_js,
+        PackageResources.format_js,
         PackageResources.requests_js,
         PackageResources.route_js,
         PackageResources.widgets_js,
         PackageResources.dialog_js,
-        PackageResources.rights_js,
+        PackageResources.permissions_js,
         PackageResources.banner_js,
         PackageResources.chart_js,
         PackageResources.usage_js,
