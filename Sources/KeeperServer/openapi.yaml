@@ -406,6 +406,18 @@ paths:
       responses:
         "200": { description: The console in Chinese and English., content: { text/html: {} } }
         default: { $ref: "#/components/responses/Failure" }
+  /console/{version}/{folder}/{name}:
+    get:
+      operationId: getConsoleModule
+      summary: One of the console's JavaScript modules
+      security: []
+      parameters:
+        - { name: version, in: path, required: true, schema: { type: string, pattern: "^[0-9a-f]{16}$" } }
+        - { name: folder, in: path, required: true, schema: { type: string, enum: [Parts, Shell, Views] } }
+        - { name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z]+[.]js$" } }
+      responses:
+        "200": { description: It can be cached indefinitely., content: { text/javascript: {} } }
+        default: { $ref: "#/components/responses/Failure" }
   /status:
     get:
       operationId: getStatus

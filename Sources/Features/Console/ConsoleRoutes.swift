@@ -1,19 +1,23 @@
 package import HTTPServer
 import HTTPTypes
+import HummingbirdCore
 import KeeperConfiguration
 package import KeeperNode
 package import TokenAPI
 
 /// The routes of the console.
 package enum ConsoleRoutes {
-    /// The page, its login, and the status and history that it displays.
+    /// The console's files, its login, and the status and history that it displays.
     package static func all(node: any NodeAPI, tokens: Tokens, resources: ServerResources) -> [Route] {
         let status = StatusController(node: node, tokens: tokens, renderQueue: resources.renderQueue)
         let login = LoginController(sessions: resources.sessions)
 
         let observer = Route.Audience.client(.observe)
         return [
-            Route(.get, "/", for: observer) { _, _ in EmbeddedFiles.consolePage }.behind(LoginPageMiddleware()),
+            Route(.get, "/", for: observer) { _, _ in EmbeddedFiles.consolePage() }.behind(LoginPageMiddleware()),
+            Route(.get, "/console/{version}/{folder}/{name}", for: .anyone) { request, _ in
+                try EmbeddedFiles.module(at: request.uri.path)
+            },
             Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status),
             Route(.get, "/history", for: observer, parameters: ["appid", "limit"], use: status.history),
             Route(.post, "/login", for: .anyone, use: login.logIn),

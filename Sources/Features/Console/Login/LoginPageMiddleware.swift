@@ -18,7 +18,7 @@ struct LoginPageMiddleware: RouterMiddleware {
             let wantsPage = request.headers[.accept]?.contains("text/html") == true
             guard wantsPage, !request.headers.contains(.authorization) else { throw failure }
 
-            var response = EmbeddedFiles.consolePage
+            var response = EmbeddedFiles.consolePage()
             response.status = .unauthorized
             response.headers[.wwwAuthenticate] = JSONResponse.bearerChallenge
             return response

@@ -25,7 +25,9 @@ final class StandardHeaders: Sendable {
             headers.add(name: "Date", value: date)
         }
         headers.add(name: "X-Wxkeeper-Node", value: node.rawValue)
-        headers.add(name: "Cache-Control", value: "no-store")
+        if !headers.contains(name: "Cache-Control") {
+            headers.add(name: "Cache-Control", value: "no-store")
+        }
         headers.add(name: "X-Content-Type-Options", value: "nosniff")
     }
 

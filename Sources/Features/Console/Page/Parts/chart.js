@@ -1,11 +1,16 @@
 // Calls by hour as bars. Reads outnumber gateway calls by far, so they get a plot and a scale of their own.
 
+import { element } from "./dom.js";
+import { compactFormat, number, timeFormat } from "./format.js";
+import { t } from "./language.js";
+import { failureCount, sum, table } from "./widgets.js";
+
 const CHART_HEIGHT = 244;
 const CALLS_PLOT = { top: 34, height: 120 };
 const READS_PLOT = { top: 188, height: 32 };
 
 /** `hours` are `{ start, calls, failed, reads }`, oldest first, where `calls` leaves out the reads. */
-function hourlyChart(hours) {
+export function hourlyChart(hours) {
   const callsMax = roundedUp(Math.max(...hours.map(hour => Math.max(hour.calls, hour.failed))));
   const readsMax = roundedUp(Math.max(...hours.map(hour => hour.reads)));
   const chart = element(
@@ -23,7 +28,7 @@ function hourlyChart(hours) {
   return [element("div.plot", chart), figures];
 }
 
-function chartLegend() {
+export function chartLegend() {
   const entry = (style, text) => element(`span.swatch.${style}`, text);
   return element(
     "div.legend",

@@ -1,6 +1,13 @@
 // Forms and confirmations. A dialog is built once and never polled, so nothing disturbs what is typed into it.
 
-const dialog = document.querySelector("dialog");
+import { element } from "./dom.js";
+import { enumerate, prose } from "./format.js";
+import { t } from "./language.js";
+import { draw } from "./render.js";
+import { expireResources, request, RequestError, withQuery } from "./requests.js";
+import { button, notice, small } from "./widgets.js";
+
+export const dialog = document.querySelector("dialog");
 
 // A secret or a new key must not stay in the document.
 dialog.onclose = () => {
@@ -15,25 +22,25 @@ dialog.oncancel = event => {
   if (dialog.querySelector("[aria-busy], #new-key")) event.preventDefault();
 };
 
-function showDialog(title, ...content) {
+export function showDialog(title, ...content) {
   dialog.replaceChildren(element("div", element("h2", { id: "dialog-title", tabindex: -1 }, title), content));
   if (!dialog.open) dialog.showModal();
   const first = dialog.querySelector("input:not([type=radio]), input:checked") ?? dialog.querySelector("h2");
   first.focus();
 }
 
-function closeButton(text, style) {
+export function closeButton(text, style) {
   return button(text, () => dialog.close(), style);
 }
 
 /** Shows what came of a request, with the nodes that have not applied it yet. */
-function showOutcome(title, text, pending) {
+export function showOutcome(title, text, pending) {
   const actions = element("div.actions", closeButton(t("Close", "关闭"), "primary"));
   showDialog(title, element("p", { id: "outcome" }, text), pendingNotice(pending), actions);
   actions.firstChild.focus();
 }
 
-function pendingNotice(pending = []) {
+export function pendingNotice(pending = []) {
   const nodes = enumerate(pending);
   return pending.length > 0 && notice("warning", t(
     `Not in force yet at ${nodes}. A node applies the change as soon as it reaches Redis.`,
@@ -46,7 +53,7 @@ function pendingNotice(pending = []) {
  *
  * `onChange(form)` runs at the start and after every input, to show the fields that apply.
  */
-function showForm({ title, content, verb, isDangerous, submit, onChange }) {
+export function showForm({ title, content, verb, isDangerous, submit, onChange }) {
   const submitButton = element(`button.${isDangerous ? "danger" : "primary"}`, { type: "submit" }, verb);
   const actions = element("div.actions", closeButton(t("Cancel", "取消")), submitButton);
   const refusal = element("div.refusal", { role: "alert", tabindex: -1 });
@@ -135,7 +142,7 @@ function fieldNotes(name, hint) {
 }
 
 /** `name` is the key in the configuration, under which the node reports mistakes. */
-function textField(name, label, hint, attributes = {}) {
+export function textField(name, label, hint, attributes = {}) {
   const id = `field-${name}`;
   const input = element("input", {
     id,
@@ -150,7 +157,7 @@ function textField(name, label, hint, attributes = {}) {
 }
 
 /** Radio buttons or check boxes. `choices` are `[value, label, hint]`, and `chosen` is a list of values. */
-function choiceField(type, name, legend, choices, chosen) {
+export function choiceField(type, name, legend, choices, chosen) {
   const boxes = choices.map(([value, label, hint]) => {
     const checked = chosen.includes(value);
     const input = element("input", { type, name, value, checked, "aria-describedby": `notes-${name}` });
@@ -160,18 +167,18 @@ function choiceField(type, name, legend, choices, chosen) {
   return element("fieldset.field", { "data-name": name }, element("legend", legend), list, fieldNotes(name));
 }
 
-function showField(form, name, isShown) {
+export function showField(form, name, isShown) {
   form.querySelector(`.field[data-name="${name}"]`).hidden = !isShown;
 }
 
 /** The items of a typed list, or null, which resets a key, if there are none. */
-function typedList(text) {
+export function typedList(text) {
   const items = text.split(/[\s,，、]+/).filter(Boolean);
   return items.length > 0 ? items : null;
 }
 
 /** Puts a new entry. That its name is taken is shown as a mistake in the field `nameKey`. */
-async function addEntry(path, nameKey, body) {
+export async function addEntry(path, nameKey, body) {
   try {
     return await request("PUT", path, body, { "If-None-Match": "*" });
   } catch (error) {
@@ -180,17 +187,17 @@ async function addEntry(path, nameKey, body) {
   }
 }
 
-function mistakeIn(key, message) {
+export function mistakeIn(key, message) {
   return new RequestError(message, 400, { problems: [{ key, message }] });
 }
 
 /** A name that was typed to become part of a path, where browsers would take dots alone for folders. */
-function typedName(values, key) {
+export function typedName(values, key) {
   const name = values.get(key).trim();
   if (/^\.*$/.test(name)) throw mistakeIn(key, t("This is required.", "此项必填。"));
   return name;
 }
 
-function adminPath(collection, name, isForced) {
+export function adminPath(collection, name, isForced) {
   return withQuery(`admin/${collection}/${encodeURIComponent(name)}`, { force: isForced });
 }

@@ -10,7 +10,7 @@ const HANDLERS = ["onclick", "oninput", "onchange", "onsubmit"];
  * Strings become text, so nothing from outside is ever parsed as HTML. Arrays are flattened; false, null and undefined
  * are left out. The attribute `key` identifies an item of a list for `patch`.
  */
-function element(name, ...children) {
+export function element(name, ...children) {
   const [tag, ...classes] = name.split(".");
   const node = SVG_TAGS.has(tag) ? document.createElementNS(SVG_NAMESPACE, tag) : document.createElement(tag);
   if (children[0]?.constructor === Object) {
@@ -23,7 +23,7 @@ function element(name, ...children) {
   return node;
 }
 
-function isAbsent(value) {
+export function isAbsent(value) {
   return value === undefined || value === null || value === false;
 }
 
@@ -54,7 +54,7 @@ function appendChildren(parent, children, outerPlace) {
 }
 
 /** Gives `parent` these children, changing only what differs, so that focus, selection and typed text survive. */
-function patch(parent, ...children) {
+export function patch(parent, ...children) {
   patchChildren(parent, element("div", ...children));
 }
 

@@ -1,9 +1,13 @@
-// The reader's language, and numbers and times in it. Sentences about troubles come from the node.
+// Formats messages, numbers and times.
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
-const BEIJING_OFFSET_MS = 8 * HOUR_MS;
+import { element } from "./dom.js";
+import { isChinese, t } from "./language.js";
+import { now } from "./requests.js";
+
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 60 * MINUTE_MS;
+export const DAY_MS = 24 * HOUR_MS;
+export const BEIJING_OFFSET_MS = 8 * HOUR_MS;
 
 /** The commands that messages mention, as patterns. */
 const COMMANDS = [
@@ -14,59 +18,36 @@ const COMMANDS = [
 const COMMAND = new RegExp(`(${COMMANDS.join("|")})`);
 
 const numberFormat = new Intl.NumberFormat("en");
-const compactFormat = new Intl.NumberFormat("en", { notation: "compact" });
-const timeFormat = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
+export const compactFormat = new Intl.NumberFormat("en", { notation: "compact" });
+export const timeFormat = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 const englishDayFormat = new Intl.DateTimeFormat("en-GB", { month: "short", day: "numeric" });
 const chineseDayFormat = new Intl.DateTimeFormat("zh-CN", { month: "short", day: "numeric" });
 
-const preferences = browserStorage();
-let isChinese = (preferences.language ?? navigator.language).startsWith("zh");
-
-/** Where cookies are blocked, even looking at `localStorage` throws. */
-function browserStorage() {
-  try {
-    return localStorage;
-  } catch {
-    return {};
-  }
-}
-
-function t(english, chinese) {
-  return isChinese ? chinese : english;
-}
-
-function switchLanguage() {
-  isChinese = !isChinese;
-  preferences.language = t("en", "zh");
-  expireResources();
-  draw();
-}
-
 /** Capitalizes an English message, unless it begins with a name that must stay as it is. */
-function sentence(text) {
+export function sentence(text) {
   return isChinese ? text : text.replace(/^(?!wxkeeper)[a-z](?=[a-z']* )/, letter => letter.toUpperCase());
 }
 
 /** A message from the node, with its commands set as code. */
-function prose(text) {
-  return sentence(text).split(COMMAND).map((part, index) => index % 2 ? code(part) : part);
+export function prose(text) {
+  return sentence(text).split(COMMAND).map((part, index) => index % 2 ? element("code", part) : part);
 }
 
-function number(value) {
+export function number(value) {
   return numberFormat.format(value);
 }
 
-function percent(part, whole) {
+export function percent(part, whole) {
   const share = 100 * part / whole;
   if (share > 0 && share < 1) return "< 1%";
   return `${Math.round(share)}%`;
 }
 
-function enumerate(items) {
+export function enumerate(items) {
   return items.join(t(", ", "、"));
 }
 
-function duration(seconds) {
+export function duration(seconds) {
   const minutes = Math.floor(seconds / 60);
   const hours = Math.floor(minutes / 60);
   const days = Math.floor(hours / 24);
@@ -77,20 +58,20 @@ function duration(seconds) {
 }
 
 /** A time in the reader's zone, with its day unless that is today. Takes milliseconds or RFC 3339. */
-function clock(when) {
+export function clock(when) {
   const date = new Date(when);
   const time = timeFormat.format(date);
   if (date.toDateString() === new Date(now()).toDateString()) return time;
   return `${t(englishDayFormat, chineseDayFormat).format(date)} ${time}`;
 }
 
-function ago(when) {
+export function ago(when) {
   const seconds = (now() - new Date(when)) / 1000;
   const text = seconds < 10 ? t("just now", "刚刚") : t(`${duration(seconds)} ago`, `${duration(seconds)}前`);
   return element("time", { title: clock(when) }, text);
 }
 
 /** The day in Beijing, where WeChat's quotas end, as 2027-01-31. */
-function beijingDay(daysAgo = 0) {
+export function beijingDay(daysAgo = 0) {
   return new Date(now() + BEIJING_OFFSET_MS - daysAgo * DAY_MS).toISOString().slice(0, 10);
 }

@@ -1,12 +1,20 @@
 // Lists of what has happened: to tokens, to the lease, and to apps and clients.
 
+import { element } from "./dom.js";
+import { clock, duration, sentence } from "./format.js";
+import { t } from "./language.js";
+import { now, resource, withQuery } from "./requests.js";
+import { route } from "./route.js";
+import { status } from "./status.js";
+import { badge, empty, small } from "./widgets.js";
+
 const HISTORY_LIMIT = 50;
 
-function historyResource(appid) {
+export function historyResource(appid) {
   return resource("history", withQuery("history", { appid, limit: HISTORY_LIMIT }), 5000);
 }
 
-function eventList(entries, count) {
+export function eventList(entries, count) {
   if (entries.length === 0) return empty(t("Nothing yet.", "暂无记录。"));
   return element("ol.events", entries.slice(0, count).map(eventItem));
 }
@@ -49,7 +57,7 @@ function leaderTerms(entries) {
   });
 }
 
-function termList(entries, count) {
+export function termList(entries, count) {
   const terms = leaderTerms(entries).slice(0, count);
   if (terms.length === 0) return empty(t("Nothing yet.", "暂无记录。"));
   return element("ol.events", terms.map(termItem));

@@ -1,19 +1,25 @@
 // Which buttons will work, and what to tell the reader about those that are missing.
 
+import { element } from "./dom.js";
+import { clock, prose } from "./format.js";
+import { t } from "./language.js";
+import { status, statusError } from "./status.js";
+import { small } from "./widgets.js";
+
 function isInTouch() {
   return !statusError && !status.stale;
 }
 
-function canOperate() {
+export function canOperate() {
   return status.can_operate && isInTouch();
 }
 
-function canChange() {
+export function canChange() {
   return status.can_admin && status.accepts_changes && isInTouch();
 }
 
 /** Why apps and clients cannot be changed here; nothing if they can. */
-function readOnlyNote() {
+export function readOnlyNote() {
   if (canChange() || statusError) return null;
   if (!status.can_admin) {
     return element("p.aside", t(
@@ -28,7 +34,7 @@ function readOnlyNote() {
 }
 
 /** Says where an app or client is changed, if not here. `section` is its list in the configuration file. */
-function whereToChange(entry, section) {
+export function whereToChange(entry, section) {
   if (entry.source !== "file") return readOnlyNote();
   return element("p.aside", prose(t(
     `Defined in the configuration file (or the environment). To change it, edit "${section}" there on every node `
@@ -37,11 +43,25 @@ function whereToChange(entry, section) {
   )));
 }
 
-function sourceFact(entry) {
+export function sourceFact(entry) {
   const source = entry.source === "file" ? t("Configuration file", "配置文件") : t("Console or API", "控制台或 API");
   const change = entry.changed_at && small(t(
     `Changed by ${entry.changed_by}, ${clock(entry.changed_at)}`,
     `${entry.changed_by} 修改于 ${clock(entry.changed_at)}`,
   ));
   return [t("Source", "来源"), [source, change]];
+}
+
+/** Each right as `[value, name, meaning]`. */
+export function clientRights() {
+  return [
+    ["read", "read", t("Get tokens and tickets", "读取 token 和 ticket")],
+    ["refresh", "refresh", t("Report a refused token", "上报失效的 token")],
+    ["call", "call", t("Call WeChat through the gateway", "通过网关调用微信接口")],
+    ["listen", "listen", t("Fetch the events it subscribes to", "拉取订阅的回调事件")],
+    ["login", "login", t("Log users in", "小程序和网页的用户登录")],
+    ["observe", "observe", t("See this console and the metrics", "查看控制台和监控指标")],
+    ["operate", "operate", t("Force a refresh, switch the leader", "强制刷新、切换 leader")],
+    ["admin", "admin", t("Everything, and change apps and clients", "全部权限，可管理应用和客户端")],
+  ];
 }

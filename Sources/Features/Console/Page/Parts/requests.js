@@ -1,16 +1,19 @@
 // Talks to the node, and keeps what the current view shows up to date.
 
+import { t } from "./language.js";
+import { drawSoon } from "./render.js";
+
 const READ_TIMEOUT_MS = 5000;
 const CHANGE_TIMEOUT_MS = 30_000;
 
 /** Where the page is served, which may be below a prefix. It leaves out credentials, which `fetch` refuses. */
-const BASE_URL = location.origin + location.pathname.replace(/\/?$/, "/");
+export const BASE_URL = location.origin + location.pathname.replace(/\/?$/, "/");
 
 const resources = new Map();
 let clockOffsetMs = 0;
 
 /** A request that failed. `status` is 0 if no node answered; `answer` is the body of the node's refusal. */
-class RequestError extends Error {
+export class RequestError extends Error {
   constructor(message, status = 0, answer = {}) {
     super(message);
     this.status = status;
@@ -19,7 +22,7 @@ class RequestError extends Error {
 }
 
 /** The time by the node's clock, so that "5 min ago" is true on a computer whose clock is wrong. */
-function now() {
+export function now() {
   return Date.now() + clockOffsetMs;
 }
 
@@ -30,7 +33,7 @@ function noteClock(response) {
 }
 
 /** Adds those parameters to `path` that have a value. */
-function withQuery(path, parameters) {
+export function withQuery(path, parameters) {
   // `URLSearchParams` would write a space as "+", which the node takes literally.
   const given = Object.entries(parameters).filter(([, value]) => value);
   const query = given.map(pair => pair.map(encodeURIComponent).join("=")).join("&");
@@ -38,7 +41,7 @@ function withQuery(path, parameters) {
 }
 
 /** Returns the node's answer, or throws a `RequestError` whose message is fit to show. */
-async function request(method, path, body, headers = {}) {
+export async function request(method, path, body, headers = {}) {
   let response;
   let answer;
   try {
@@ -80,7 +83,7 @@ function blockedError(path, status) {
  * Views call this whenever they are drawn, so only what is on the screen gets polled. When the path under a name
  * changes, as during a search, the previous data stays until the new has come, and `isChanging` is true.
  */
-function resource(name, path, maxAgeMs) {
+export function resource(name, path, maxAgeMs) {
   if (!resources.has(name)) resources.set(name, {});
   const entry = resources.get(name);
   const isDue = !entry.loading && Date.now() - entry.askedAt >= maxAgeMs;
@@ -108,13 +111,13 @@ async function load(entry, path) {
 }
 
 /** Has everything fetched again at the next drawing, as after a change. */
-function expireResources() {
+export function expireResources() {
   for (const entry of resources.values()) {
     entry.isExpired = true;
   }
 }
 
-function forgetResources({ except } = {}) {
+export function forgetResources({ except } = {}) {
   for (const name of resources.keys()) {
     if (name !== except) resources.delete(name);
   }

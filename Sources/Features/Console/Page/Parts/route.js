@@ -1,8 +1,11 @@
 // The view and its filters live in the URL's fragment: #/apps/APPID?day=2027-01-31.
 
+import { draw } from "./render.js";
+import { forgetResources, withQuery } from "./requests.js";
+
 const TYPING_PAUSE_MS = 250;
 
-let route = readRoute();
+export let route = readRoute();
 let typingTimer;
 
 function readRoute() {
@@ -19,25 +22,25 @@ function decodeName(text = "") {
   }
 }
 
-function href(view, id, filters = {}) {
+export function href(view, id, filters = {}) {
   return withQuery(id ? `#/${view}/${encodeURIComponent(id)}` : `#/${view}`, filters);
 }
 
-function callsHref(filters) {
+export function callsHref(filters) {
   return href("calls", null, filters);
 }
 
 /** The current URL with some filters changed, on the first page unless `changes` names another. */
-function hrefWith(changes) {
+export function hrefWith(changes) {
   return href(route.view, route.id, { ...route.filters, page: null, ...changes });
 }
 
-function setFilters(changes) {
+export function setFilters(changes) {
   location.hash = hrefWith(changes);
 }
 
 /** Puts typed text into the URL at once, and searches after a pause. Going back undoes the whole word. */
-function typeFilter(name, text) {
+export function typeFilter(name, text) {
   const url = hrefWith({ [name]: text });
   if (history.state?.typedInto === name) {
     history.replaceState({ typedInto: name }, "", url);
@@ -49,7 +52,7 @@ function typeFilter(name, text) {
   typingTimer = setTimeout(draw, TYPING_PAUSE_MS);
 }
 
-function followRoute() {
+export function followRoute() {
   const previous = route;
   route = readRoute();
   if (route.view === previous.view && route.id === previous.id) {
@@ -62,7 +65,7 @@ function followRoute() {
 }
 
 /** Takes the keyboard to the view, and the eye too if the banner takes much of the screen, as on a phone. */
-function focusView() {
+export function focusView() {
   const heading = document.querySelector("h1");
   scrollTo(0, 0);
   heading?.focus({ preventScroll: true });

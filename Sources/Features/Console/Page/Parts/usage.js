@@ -1,8 +1,19 @@
 // Who called which path how often on one day.
 
+import { element } from "./dom.js";
+import { beijingDay, number, percent } from "./format.js";
+import { appLink, clientLink, quotaState } from "./labels.js";
+import { t } from "./language.js";
+import { resource, withQuery } from "./requests.js";
+import { callsHref, route } from "./route.js";
+import { concernsAbout } from "./status.js";
+import {
+  badge, card, choiceFilter, code, empty, failureCount, groups, link, loaded, meter, paginate, small, sum, table,
+} from "./widgets.js";
+
 const USAGE_DAYS = 30;
 const USAGE_ROWS = 1000;
-const USAGE_MAX_AGE_MS = 5000;
+export const USAGE_MAX_AGE_MS = 5000;
 
 /** A node answers these from memory, so they cost none of WeChat's quotas. */
 const READ_PATHS = new Set([
@@ -11,12 +22,12 @@ const READ_PATHS = new Set([
   "/cgi-bin/ticket/getticket", "/cgi-bin/ticket/get", "/cgi-bin/get_jsapi_ticket",
 ]);
 
-function isRead(row) {
+export function isRead(row) {
   return READ_PATHS.has(row.path);
 }
 
 /** The usage of `{ appid }` by path and client, or of `{ client }` by path and app, on the day in the URL. */
-function usageCard(subject) {
+export function usageCard(subject) {
   const path = withQuery("usage", { ...subject, day: route.filters.day, limit: USAGE_ROWS });
   const usage = resource("usage", path, USAGE_MAX_AGE_MS);
   const title = subject.appid ? t("Usage by path and client", "各接口用量") : t("Usage by path and app", "各接口用量");
@@ -53,7 +64,7 @@ function usageTable(rows, subject) {
   return [table(shown, usageKey, columns), footer, cutNote];
 }
 
-function usageKey(row) {
+export function usageKey(row) {
   return `${row.path} ${row.client} ${row.appid}`;
 }
 
@@ -89,7 +100,7 @@ function isRemainder(row) {
   return row.path === "other";
 }
 
-function pathCell(row) {
+export function pathCell(row) {
   if (isRemainder(row)) return t("Other paths", "其他接口");
   return [code(row.path), " ", pathBadge(row)];
 }
@@ -104,11 +115,11 @@ function pathBadge(row) {
   return isRead(row) && badge("", t("Read, no quota", "读取，不占额度"));
 }
 
-function usageClientCell(row) {
+export function usageClientCell(row) {
   return isRemainder(row) && row.client === "other" ? t("Others", "其他") : clientLink(row.client);
 }
 
-function usageAppCell(row) {
+export function usageAppCell(row) {
   return isRemainder(row) ? "–" : appLink(row.appid);
 }
 
@@ -118,7 +129,7 @@ function shareCell(row) {
   return element("span.share", meter(tone, successes(row), row.total), percent(successes(row), row.total));
 }
 
-function failedCallsLink(row) {
+export function failedCallsLink(row) {
   if (row.failed === 0 || isRead(row) || isRemainder(row)) return failureCount(row.failed);
   const target = callsHref({ search: row.path, client: row.client, appid: row.appid, failed: true });
   return link(target, failureCount(row.failed));

@@ -1,55 +1,63 @@
 // The pieces that views are made of. A tone is "healthy", "warning", "critical", or "" for none.
 
-const PAGE_SIZE = 25;
+import { element, isAbsent } from "./dom.js";
+import { clock, number, prose } from "./format.js";
+import { switchLanguage, t } from "./language.js";
+import { draw } from "./render.js";
+import { expireResources } from "./requests.js";
+import { route, setFilters, typeFilter } from "./route.js";
+import { statusError } from "./status.js";
 
-function code(text) {
+export const PAGE_SIZE = 25;
+
+export function code(text) {
   return element("code", text);
 }
 
-function small(...content) {
+export function small(...content) {
   return element("small", ...content);
 }
 
-function link(target, ...content) {
+export function link(target, ...content) {
   return element("a", { href: target }, ...content);
 }
 
-function badge(tone, text) {
+export function badge(tone, text) {
   return element(`span.badge.${tone}`, text);
 }
 
-function button(text, onclick, style = "") {
+export function button(text, onclick, style = "") {
   return element(`button.${style}`, { type: "button", onclick }, text);
 }
 
-function notice(tone, ...content) {
+export function notice(tone, ...content) {
   return element(`div.notice.${tone}`, ...content);
 }
 
-function empty(...content) {
+export function empty(...content) {
   return element("p.empty", ...content);
 }
 
-function meter(tone, value, max) {
+export function meter(tone, value, max) {
   return element(`progress.${tone}`, { value, max, "aria-hidden": "true" });
 }
 
-function failureCount(failed) {
+export function failureCount(failed) {
   return element(failed ? "b.failed" : "span.muted", number(failed));
 }
 
-function viewHeader(title, subtitle, ...actions) {
+export function viewHeader(title, subtitle, ...actions) {
   const titles = element("div", element("h1", { tabindex: -1 }, title), subtitle && element("p.muted", subtitle));
   return element("div.view-header", titles, element("div.actions", actions));
 }
 
-function card(id, title, controls, ...content) {
+export function card(id, title, controls, ...content) {
   const heading = title && element("div.card-header", element("h2", title), controls);
   return element("section.card", { id }, heading, content);
 }
 
 /** A list of `[term, description]`; absent ones are left out. */
-function facts(...pairs) {
+export function facts(...pairs) {
   const rows = pairs.filter(pair => pair && !isAbsent(pair[1]));
   return element("dl", rows.map(([term, text]) => element("div", element("dt", term), element("dd", text))));
 }
@@ -59,7 +67,7 @@ function facts(...pairs) {
  *
  * A column is `{ title, cell, style }`, where `cell` makes the content for an item. `key` identifies an item.
  */
-function table(items, key, columns) {
+export function table(items, key, columns) {
   const headings = columns.map(({ title, style = "" }) => element(title ? `th.${style}` : "td", title));
   const rows = items.map(item => {
     const cells = columns.map(({ title, cell, style = "" }) => {
@@ -71,7 +79,7 @@ function table(items, key, columns) {
 }
 
 /** Draws a resource with `render`, or says that it is loading or why it is missing. */
-function loaded({ data, error, isChanging, updatedAt }, render) {
+export function loaded({ data, error, isChanging, updatedAt }, render) {
   if (!data && !error) {
     return element("p.empty.loading", { "aria-busy": "true" }, t("Loading…", "加载中…"));
   }
@@ -83,11 +91,11 @@ function loaded({ data, error, isChanging, updatedAt }, render) {
   return element("div", { "aria-busy": isChanging && "true" }, warning, render(data));
 }
 
-function outdatedNote(updatedAt) {
+export function outdatedNote(updatedAt) {
   return t(`The figures below are from ${clock(updatedAt)}.`, `以下是 ${clock(updatedAt)} 的数据，可能已过时。`);
 }
 
-function textFilter(name, label, style = "") {
+export function textFilter(name, label, style = "") {
   return element(`input.${style}`, {
     type: "search",
     name,
@@ -103,7 +111,7 @@ function textFilter(name, label, style = "") {
 }
 
 /** `choices` are `[value, text]`; the default comes first, with the value "". */
-function choiceFilter(name, label, choices) {
+export function choiceFilter(name, label, choices) {
   const options = choices.map(([value, text]) => {
     return element("option", { value, selected: value === route.filters[name] }, text);
   });
@@ -111,11 +119,11 @@ function choiceFilter(name, label, choices) {
   return element("select", { name, onchange, "aria-label": label, "data-filter": true }, options);
 }
 
-function filterText(name) {
+export function filterText(name) {
   return route.filters[name]?.trim() ?? "";
 }
 
-function pager({ found, page, pages }) {
+export function pager({ found, page, pages }) {
   if (pages <= 1) return null;
   function turn(text, target) {
     // A disabled button would drop the keyboard's focus on reaching the last page.
@@ -129,14 +137,14 @@ function pager({ found, page, pages }) {
 }
 
 /** The page of `items` that the URL asks for, and its pager. */
-function paginate(items, size = PAGE_SIZE) {
+export function paginate(items, size = PAGE_SIZE) {
   const pages = Math.max(1, Math.ceil(items.length / size));
   const page = Math.min(Math.max(1, parseInt(route.filters.page) || 1), pages);
   return { shown: items.slice((page - 1) * size, page * size), footer: pager({ found: items.length, page, pages }) };
 }
 
 /** Groups items by `keyOf`, in the order in which the groups first appear. */
-function groups(items, keyOf) {
+export function groups(items, keyOf) {
   const byKey = new Map();
   for (const item of items) {
     const key = keyOf(item);
@@ -146,12 +154,12 @@ function groups(items, keyOf) {
   return [...byKey.values()];
 }
 
-function sum(items, name) {
+export function sum(items, name) {
   return items.reduce((total, item) => total + item[name], 0);
 }
 
 /** Text with a button that copies it. */
-function copyable(id, text) {
+export function copyable(id, text) {
   const content = element("pre", { id }, text);
   const copyButton = element("button", { type: "button", "aria-live": "polite" }, t("Copy", "复制"));
   copyButton.onclick = async () => {
@@ -170,4 +178,22 @@ async function copyContent(node) {
     // Over plain HTTP there is no `navigator.clipboard`.
     return document.execCommand("copy");
   }
+}
+
+export function icon(path) {
+  return element("svg.icon", { viewBox: "0 0 16 16", "aria-hidden": "true" }, element("path", { d: path }));
+}
+
+export function brand() {
+  return element("strong.brand", icon("M8 1.5l5.5 2v4c0 3.5-2.5 6-5.5 7c-3-1-5.5-3.5-5.5-7v-4z"), "wxkeeper");
+}
+
+export function languageButton() {
+  function onclick() {
+    switchLanguage();
+    expireResources();
+    draw();
+  }
+  const attributes = { id: "language", type: "button", lang: t("zh-CN", "en"), onclick };
+  return element("button", attributes, t("中文", "English"));
 }

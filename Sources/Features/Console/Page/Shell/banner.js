@@ -1,11 +1,21 @@
 // What is wrong and what to do about it, on top of every view.
 
+import { element } from "../Parts/dom.js";
+import { duration, prose } from "../Parts/format.js";
+import { appLabel, ownerOf } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { canChange } from "../Parts/permissions.js";
+import { callsHref, href } from "../Parts/route.js";
+import { status, statusError, statusUpdatedAt } from "../Parts/status.js";
+import { button, link, outdatedNote } from "../Parts/widgets.js";
+import { refreshButton, showChangeSecret } from "../Views/appForms.js";
+import { subscribersLink } from "../Views/callbacks.js";
+
 const TRAFFIC_CONCERNS = ["quota-exceeded", "calls-failing"];
-const INBOX_CONCERNS = ["events-waiting", "events-lost", "replies-failing", "inbox-filling", "inbox-failing"];
 const WRONG_SECRET_ERRCODES = [40001, 40125];
 
 /** Gravest first, and never empty. */
-function currentConcerns() {
+export function currentConcerns() {
   if (statusError) return [lostContact()];
   if (status.problems.length > 0) return status.problems;
   return [{ level: status.level, summary: status.summary }];
@@ -22,7 +32,7 @@ function lostContact() {
 }
 
 /** The gravest concern is spelled out; the others open on demand, so that the view stays in sight. */
-function banner() {
+export function banner() {
   const [gravest, ...others] = currentConcerns();
   const [cause, particulars] = gravest.summary.split(/(?:; |；)(.*)/s);
   const headline = element("h2", { "aria-live": "polite" }, prose(cause));
@@ -39,7 +49,7 @@ function otherConcern(concern) {
 }
 
 function stateOfTokens() {
-  if (statusError) return status && outdatedNote(resources.get("status").updatedAt);
+  if (statusError) return status && outdatedNote(statusUpdatedAt);
   const hasEveryToken = status.ready && status.counters.seconds_left > 0;
   if (!hasEveryToken) return null;
   if (status.level === "healthy") return t("Every app has a valid token.", "所有应用的 token 均有效。");
@@ -49,11 +59,10 @@ function stateOfTokens() {
 function concernDetails(concern) {
   const { apps = [], app_count: count = 0, advice } = concern;
   const unlisted = count - apps.length;
-  const isAboutInbox = INBOX_CONCERNS.includes(concern.code) && route.view !== "callbacks";
   return [
     apps.map(app => affectedApp(app, concern)),
     unlisted > 0 && element("p", link(href("apps"), t(`…and ${unlisted} more.`, `另有 ${unlisted} 个应用。`))),
-    isAboutInbox && element("p", element("a.button", { href: href("callbacks") }, t("Subscribers", "查看订阅方"))),
+    subscribersLink(concern),
     advice && remedy(advice),
   ];
 }
@@ -92,11 +101,6 @@ function trafficLinks({ appid }, concern) {
   ];
 }
 
-/** WeChat has quotas for a day, and limits for a minute or an hour that are less grave. */
-function quotaState(concern) {
-  return concern.level === "critical" ? t("Quota used up", "额度已用完") : t("Rate limited", "频率超限");
-}
-
 function consequence(app, concernCode) {
   const noun = app.type === "ticket" ? "ticket" : "token";
   const left = duration(app.seconds_left);
@@ -120,11 +124,4 @@ function remedy(advice) {
   const [, first, rest] = advice.match(/(.*?)(?:; |[；。]|\. |$)(.*)/s);
   const label = element("b", t("What to do", "处理方法"));
   return element("p.advice", label, element("strong", prose(first)), prose(rest));
-}
-
-/** The concerns whose code begins with `prefix` and that name this app. */
-function concernsAbout(appid, prefix) {
-  return status.problems.filter(concern => {
-    return concern.code.startsWith(prefix) && concern.apps.some(app => app.appid === appid);
-  });
 }

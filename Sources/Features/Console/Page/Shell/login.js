@@ -1,22 +1,39 @@
 // Logging in and out. The session is a cookie that scripts cannot read, and the key is not kept.
 
+import { dialog, showOutcome } from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { prose } from "../Parts/format.js";
+import { t } from "../Parts/language.js";
+import { draw } from "../Parts/render.js";
+import { forgetResources, request, RequestError } from "../Parts/requests.js";
+import { clearStatus, status, statusError } from "../Parts/status.js";
+import { brand, languageButton, notice, small } from "../Parts/widgets.js";
+
 /** Null while there is a session; otherwise the form's state, `{ message, isBusy }`. */
-let login = null;
+export let login = null;
+
+/** Switches to the login form if the node rejected the latest status request. */
+export function checkSession() {
+  if (!statusError || statusError.answer.isBlocked) return;
+  if (statusError.status === 401) {
+    requireLogin(status && t("Your session has ended. Log in again.", "登录已失效，请重新登录。"));
+  } else if (statusError.status === 403) {
+    requireLogin(statusError.message);
+  }
+}
 
 /** Shows the form in place of the view. The URL stays, so the same view returns afterwards. */
 function requireLogin(message) {
   login = { message };
-  status = undefined;
-  statusError = undefined;
+  clearStatus();
   forgetResources();
-  appNames.clear();
   // Whoever has just rotated their own key needs the new one to log in again.
   if (!dialog.querySelector("#new-key")) dialog.close();
   draw();
   document.querySelector("#key").focus();
 }
 
-function loginView() {
+export function loginView() {
   const keyInput = element("input", {
     id: "key",
     name: "password",
@@ -71,7 +88,7 @@ async function confirmSession() {
   }
 }
 
-async function logOut() {
+export async function logOut() {
   try {
     await request("POST", "logout", {});
     requireLogin();

@@ -1,18 +1,26 @@
-// The frame around the views, and the loop that draws them. EmbeddedFiles joins all scripts into one, this one last.
+// The frame around the views, and the loop that draws them.
 //
 // A view is a function from the URL and the node's answers to elements. Whenever something may have changed, `draw`
 // builds the whole page anew and patches the document with it.
 
+import { element, patch } from "../Parts/dom.js";
+import { clock } from "../Parts/format.js";
+import { t } from "../Parts/language.js";
+import { draw, setRenderer } from "../Parts/render.js";
+import { BASE_URL } from "../Parts/requests.js";
+import { focusView, followRoute, href, route } from "../Parts/route.js";
+import { pollStatus, status, statusError, statusUpdatedAt } from "../Parts/status.js";
+import { badge, brand, button, icon, languageButton, link, loaded, notice, small } from "../Parts/widgets.js";
+import { appsView, appView } from "../Views/apps.js";
+import { callbacksView } from "../Views/callbacks.js";
+import { callsView } from "../Views/calls.js";
+import { clientsView, clientView } from "../Views/clients.js";
+import { nodesView } from "../Views/nodes.js";
+import { overviewView } from "../Views/overview.js";
+import { banner, currentConcerns } from "./banner.js";
+import { checkSession, login, loginView, logOut } from "./login.js";
+
 const TICK_MS = 1000;
-const STATUS_MAX_AGE_MS = 1900;
-
-/** Enough apps to know them all by name in most installations. */
-const STATUS_PATH = "status?limit=50";
-
-/** The last answer to `GET /status`, and why the last request for it failed, if it did. */
-let status;
-let statusError;
-let isDrawDue = false;
 
 /** `icon` is an SVG path in a square of 16. */
 function views() {
@@ -38,34 +46,14 @@ function views() {
   ];
 }
 
-function draw() {
+function renderConsole() {
   document.documentElement.lang = t("en", "zh-CN");
-  if (!login) readStatus();
+  if (!login) {
+    pollStatus();
+    checkSession();
+  }
   patch(document.querySelector("#page"), login ? loginView() : frame());
   document.title = pageTitle();
-}
-
-/** Answers that arrive together are drawn together. */
-function drawSoon() {
-  if (isDrawDue) return;
-  isDrawDue = true;
-  setTimeout(() => {
-    isDrawDue = false;
-    if (!document.hidden) draw();
-  }, 10);
-}
-
-function readStatus() {
-  const { data, error } = resource("status", STATUS_PATH, STATUS_MAX_AGE_MS);
-  const isRefused = [401, 403].includes(error?.status) && !error.answer.isBlocked;
-  if (isRefused) {
-    const ending = status && t("Your session has ended. Log in again.", "登录已失效，请重新登录。");
-    requireLogin(error.status === 403 ? error.message : ending);
-    return;
-  }
-  status = data;
-  statusError = error;
-  rememberNames(status?.apps ?? []);
 }
 
 function currentView() {
@@ -102,19 +90,6 @@ function viewContent(view) {
   }
 }
 
-function icon(path) {
-  return element("svg.icon", { viewBox: "0 0 16 16", "aria-hidden": "true" }, element("path", { d: path }));
-}
-
-function brand() {
-  return element("strong.brand", icon("M8 1.5l5.5 2v4c0 3.5-2.5 6-5.5 7c-3-1-5.5-3.5-5.5-7v-4z"), "wxkeeper");
-}
-
-function languageButton() {
-  const attributes = { id: "language", type: "button", lang: t("zh-CN", "en"), onclick: switchLanguage };
-  return element("button", attributes, t("中文", "English"));
-}
-
 function sidebar(current) {
   const links = views().map(view => {
     const attributes = { href: href(view.name), "aria-current": view.name === current.name && "page" };
@@ -131,7 +106,7 @@ function sidebar(current) {
 
 function footer() {
   const node = status.node.name;
-  const time = clock(resources.get("status").updatedAt);
+  const time = clock(statusUpdatedAt);
   const links = ["status", "history", "metrics", "openapi.yaml"].map(path => link(BASE_URL + path, `/${path}`));
   return element("footer", small(t(`Node ${node} · updated ${time}`, `节点 ${node} · 更新于 ${time}`)), links);
 }
@@ -145,6 +120,7 @@ function tick() {
   }
 }
 
+setRenderer(renderConsole);
 addEventListener("hashchange", followRoute);
 document.addEventListener("visibilitychange", tick);
 setInterval(tick, TICK_MS);

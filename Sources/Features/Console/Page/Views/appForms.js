@@ -1,5 +1,17 @@
 // Adding and removing an app, changing its secret, and forcing a refresh.
 
+import {
+  addEntry, adminPath, choiceField, showField, showForm, showOutcome, textField, typedName,
+} from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { duration } from "../Parts/format.js";
+import { appKinds, appLabel } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { canOperate } from "../Parts/permissions.js";
+import { request } from "../Parts/requests.js";
+import { href } from "../Parts/route.js";
+import { button } from "../Parts/widgets.js";
+
 function secretField(label) {
   const hint = t(
     "It is tried at WeChat first, without replacing any token, and never shown again.",
@@ -9,7 +21,7 @@ function secretField(label) {
   return textField("secret", label, hint, { type: "password", autocomplete: "new-password" });
 }
 
-function showAddApp() {
+export function showAddApp() {
   const tokenTypes = [
     ["stable", t("Stable", "稳定版"), t("Recommended", "推荐")],
     ["classic", t("Classic", "普通版"), t("Ends tokens that others fetched", "会顶掉其他程序获取的 token")],
@@ -61,7 +73,7 @@ async function addApp(values, isForced) {
   ), app.pending);
 }
 
-function showChangeSecret(app) {
+export function showChangeSecret(app) {
   async function submit(values, isForced) {
     const body = { secret: values.get("secret").trim() };
     const { pending } = await request("PUT", adminPath("apps", app.appid, isForced), body, { "If-Match": "*" });
@@ -76,7 +88,7 @@ function showChangeSecret(app) {
   });
 }
 
-function showRemoveApp(app) {
+export function showRemoveApp(app) {
   async function submit(values, isForced) {
     const { pending } = await request("DELETE", adminPath("apps", app.appid, isForced));
     location.hash = href("apps");
@@ -95,7 +107,7 @@ function showRemoveApp(app) {
   });
 }
 
-function refreshButton(credential) {
+export function refreshButton(credential) {
   if (!canOperate() || credential.type === "ticket") return null;
   const verb = credential.error ? t("Retry now", "立即重试") : t("Force a refresh", "强制刷新");
   return button(verb, () => showRefresh(credential, verb));

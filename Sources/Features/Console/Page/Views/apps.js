@@ -1,35 +1,22 @@
 // The list of apps, and one app. The node searches, sorts and pages, since there may be 20 000.
 
-/** The names of the apps seen so far, for lists that have only the appid. */
-const appNames = new Map();
-
-function rememberNames(credentials) {
-  for (const { appid, name } of credentials) {
-    appNames.set(appid, name);
-  }
-}
-
-/** The app that a token or ticket belongs to; a ticket is listed as APPID#TYPE. */
-function ownerOf(credentialID) {
-  return credentialID.split("#")[0];
-}
-
-function appLabel(app) {
-  return app.name ? `${app.name} (${app.appid})` : app.appid;
-}
-
-function appLink(appid) {
-  if (!appid) return "–";
-  return element("a", { href: href("apps", appid), title: appid }, appNames.get(appid) ?? appid);
-}
-
-function appKinds() {
-  return {
-    "official-account": t("Official Account", "公众号"),
-    "mini-program": t("Mini Program", "小程序"),
-    wecom: t("WeCom", "企业微信"),
-  };
-}
+import { adminPath } from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { duration, enumerate, prose } from "../Parts/format.js";
+import { eventList, historyResource } from "../Parts/history.js";
+import { appKinds, ownerOf, quotaState } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { canChange, readOnlyNote, sourceFact, whereToChange } from "../Parts/permissions.js";
+import { resource, withQuery } from "../Parts/requests.js";
+import { callsHref, href, route } from "../Parts/route.js";
+import { appNames, concernsAbout, rememberNames } from "../Parts/status.js";
+import { usageCard } from "../Parts/usage.js";
+import {
+  badge, button, card, choiceFilter, code, empty, facts, filterText, link, loaded, meter, notice, PAGE_SIZE, pager,
+  small, table, textFilter, viewHeader,
+} from "../Parts/widgets.js";
+import { refreshButton, showAddApp, showChangeSecret, showRemoveApp } from "./appForms.js";
+import { callbackCard } from "./callbackForms.js";
 
 function tokenTypeName(credential) {
   const names = { stable: t("Stable token", "稳定版 token"), classic: t("Classic token", "普通版 token") };
@@ -61,7 +48,7 @@ function timeLeftCell(credential) {
   return [credential.type === "ticket" && "≥ ", duration(credential.seconds_left), bar];
 }
 
-function appsView() {
+export function appsView() {
   const { sort, page } = route.filters;
   const path = withQuery("status", { search: filterText("search"), sort, page, limit: PAGE_SIZE });
   const orders = [
@@ -102,7 +89,7 @@ function appNameCell(app) {
   return [name, app.name && small(code(app.appid))];
 }
 
-function appView(appid) {
+export function appView(appid) {
   const settings = resource("app", adminPath("apps", appid), 5000);
   const listing = resource("tokens", withQuery("status", { search: appid, sort: "appid", limit: 200 }), 4000);
   const app = settings.data;

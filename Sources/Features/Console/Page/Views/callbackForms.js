@@ -1,6 +1,16 @@
 // An app's callback: its keys and its subscribers.
 
-function callbackCard(app) {
+import { adminPath, choiceField, showField, showForm, showOutcome, textField, typedList } from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { appLabel } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { canChange } from "../Parts/permissions.js";
+import { request } from "../Parts/requests.js";
+import { href } from "../Parts/route.js";
+import { button, card, code, empty, facts, table } from "../Parts/widgets.js";
+import { subscriberCell } from "./callbacks.js";
+
+export function callbackCard(app) {
   const isChangeable = app.source === "api" && canChange();
   const controls = element(
     "div.actions",

@@ -1,9 +1,22 @@
 // Who gets WeChat's callbacks and how far behind each is, and the last events without their content.
 
+import { showForm, showOutcome } from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { ago, clock, enumerate, MINUTE_MS, number, percent, prose } from "../Parts/format.js";
+import { appLink } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { canOperate } from "../Parts/permissions.js";
+import { now, request, resource } from "../Parts/requests.js";
+import { href, route } from "../Parts/route.js";
+import {
+  badge, button, card, code, empty, link, loaded, notice, paginate, small, table, viewHeader,
+} from "../Parts/widgets.js";
+
 const LATE_MS = 5 * MINUTE_MS;
 const RECENT_EVENT_COUNT = 20;
+const INBOX_CONCERNS = ["events-waiting", "events-lost", "replies-failing", "inbox-filling", "inbox-failing"];
 
-function callbacksView() {
+export function callbacksView() {
   const inbox = resource("inbox", "inbox", 1900);
   const subtitle = t("WeChat's pushes are stored first, then passed on.", "微信的推送先保存，再投递给各订阅方。");
   return [
@@ -11,6 +24,12 @@ function callbacksView() {
     card("subscribers", t("Subscribers", "订阅方"), inboxUsage(inbox.data), loaded(inbox, subscriberTable)),
     card("events", t("Recent events", "最近的事件"), null, loaded(inbox, recentEventTable)),
   ];
+}
+
+/** The banner's link to this view, if the concern is about callbacks. */
+export function subscribersLink(concern) {
+  if (!INBOX_CONCERNS.includes(concern.code) || route.view === "callbacks") return null;
+  return element("p", element("a.button", { href: href("callbacks") }, t("Subscribers", "查看订阅方")));
 }
 
 function inboxUsage(inbox) {
@@ -49,7 +68,7 @@ function subscriberTable({ subscribers, error, spooled }) {
   ];
 }
 
-function subscriberCell({ id, url, client, replies, types = [], removed }) {
+export function subscriberCell({ id, url, client, replies, types = [], removed }) {
   if (removed) return [element("b", id), " ", badge("", t("removed", "已删除"))];
   const role = { true: t("replies", "负责回复"), only: t("reply only", "仅透传回复") }[replies];
   const place = url ? code(url) : [t("Fetched by ", "拉取方："), link(href("clients", client), client)];

@@ -1,11 +1,22 @@
 // The log of gateway calls and logins, with what their errors mean.
 
+import { element } from "../Parts/dom.js";
+import { clock, number, prose } from "../Parts/format.js";
+import { appLink, clientLink } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { resource, withQuery } from "../Parts/requests.js";
+import { href, hrefWith, route, setFilters } from "../Parts/route.js";
+import {
+  badge, button, card, choiceFilter, code, empty, filterText, groups, link, loaded, small, table, textFilter,
+  viewHeader,
+} from "../Parts/widgets.js";
+
 const CALLS_STEP = 50;
 const MAX_CALLS = 500;
 const MAX_EXPLANATIONS = 4;
 const CALL_FILTERS = ["search", "client", "appid", "errcode", "failed"];
 
-function callsView() {
+export function callsView() {
   const isPaused = Boolean(route.filters.paused);
   const limit = Math.min(parseInt(route.filters.limit) || CALLS_STEP, MAX_CALLS);
   const query = Object.fromEntries(CALL_FILTERS.map(name => [name, filterText(name)]));

@@ -1,8 +1,23 @@
 // Adding, editing and revoking a client, and rotating its key.
 
+import {
+  addEntry, adminPath, choiceField, mistakeIn, showField, showForm, showOutcome, textField, typedList, typedName,
+} from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { ago } from "../Parts/format.js";
+import { ownerOf } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { clientRights } from "../Parts/permissions.js";
+import { request } from "../Parts/requests.js";
+import { href } from "../Parts/route.js";
+import { appNames, status } from "../Parts/status.js";
+import { code, notice } from "../Parts/widgets.js";
+import { lastSighting } from "./keys.js";
+import { showNewKey } from "./newKey.js";
+
 const LIMIT_NAMES = ["reads", "reports", "calls"];
 
-function showAddClient() {
+export function showAddClient() {
   async function submit(values) {
     const id = typedName(values, "id");
     const client = await addEntry(adminPath("clients", id), "id", clientSettings(values));
@@ -20,7 +35,7 @@ function showAddClient() {
   });
 }
 
-function showEditClient(client) {
+export function showEditClient(client) {
   async function submit(values, isForced) {
     const path = adminPath("clients", client.id, isForced);
     const settings = clientSettings(values);
@@ -125,7 +140,7 @@ function ownKeyWarning(client) {
   ));
 }
 
-function showRotateKey(client) {
+export function showRotateKey(client) {
   async function submit(values) {
     const answer = await request("POST", `${adminPath("clients", client.id)}/rotate`, { grace: values.get("grace") });
     showNewKey(t(`A new key for ${client.id}`, `${client.id} 的新密钥`), answer);
@@ -152,7 +167,7 @@ function showRotateKey(client) {
   });
 }
 
-function showRevokeClient(client) {
+export function showRevokeClient(client) {
   async function submit(values, isForced) {
     const { pending } = await request("DELETE", adminPath("clients", client.id, isForced));
     location.hash = href("clients");

@@ -1,24 +1,25 @@
 // The list of clients, and one client.
 
+import { adminPath } from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { ago, enumerate, number } from "../Parts/format.js";
+import { appLink, clientLink } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { canChange, clientRights, readOnlyNote, sourceFact, whereToChange } from "../Parts/permissions.js";
+import { resource } from "../Parts/requests.js";
+import { callsHref, href, route } from "../Parts/route.js";
+import { status } from "../Parts/status.js";
+import { usageCard } from "../Parts/usage.js";
+import {
+  badge, button, card, choiceFilter, code, empty, facts, filterText, link, loaded, notice, paginate, small, table,
+  textFilter, viewHeader,
+} from "../Parts/widgets.js";
+import { showAddClient, showEditClient, showRevokeClient, showRotateKey } from "./clientForms.js";
+import {
+  hasWorkingKey, keyEnd, keyTable, lacksSightings, lastSighting, noSighting, oldKeyUses, sightingsOf,
+} from "./keys.js";
+
 const MAX_OLD_KEY_NOTES = 5;
-
-function clientLink(id) {
-  return id ? link(href("clients", id), id) : "–";
-}
-
-/** Each right as `[value, name, meaning]`. */
-function clientRights() {
-  return [
-    ["read", "read", t("Get tokens and tickets", "读取 token 和 ticket")],
-    ["refresh", "refresh", t("Report a refused token", "上报失效的 token")],
-    ["call", "call", t("Call WeChat through the gateway", "通过网关调用微信接口")],
-    ["listen", "listen", t("Fetch the events it subscribes to", "拉取订阅的回调事件")],
-    ["login", "login", t("Log users in", "小程序和网页的用户登录")],
-    ["observe", "observe", t("See this console and the metrics", "查看控制台和监控指标")],
-    ["operate", "operate", t("Force a refresh, switch the leader", "强制刷新、切换 leader")],
-    ["admin", "admin", t("Everything, and change apps and clients", "全部权限，可管理应用和客户端")],
-  ];
-}
 
 function rightBadges(client) {
   const held = clientRights().filter(([right]) => client.can.includes(right));
@@ -32,7 +33,7 @@ function appsOfClient(client, limit) {
   return [links, client.apps.length > limit && ` +${client.apps.length - limit}`];
 }
 
-function clientsView() {
+export function clientsView() {
   const clients = resource("clients", "admin/clients", 8000);
   const usage = resource("today", "usage?limit=1", 8000);
   const orders = [
@@ -146,7 +147,7 @@ function callsTodayCell({ calls, failed }) {
   return [number(calls), failed > 0 && small(text)];
 }
 
-function clientView(id) {
+export function clientView(id) {
   const settings = resource("client", adminPath("clients", id), 4000);
   const client = settings.data;
   const isChangeable = client?.source === "api" && canChange();

@@ -1,26 +1,32 @@
 // A client's keys, and who still uses an old one.
 
+import { element } from "../Parts/dom.js";
+import { ago, clock, DAY_MS, duration, MINUTE_MS } from "../Parts/format.js";
+import { t } from "../Parts/language.js";
+import { now } from "../Parts/requests.js";
+import { badge, code, small, table } from "../Parts/widgets.js";
+
 /** An address counts as moved once it has used the new key for this long without the old: programs may share it. */
 const MOVED_AFTER_MS = MINUTE_MS;
 
-function hasWorkingKey(client) {
+export function hasWorkingKey(client) {
   return client.keys.some(key => key.state !== "expired");
 }
 
 /** While Redis is away, `seen` is missing, which is not the same as a key that nobody uses. */
-function sightingsOf(key) {
+export function sightingsOf(key) {
   return key.seen ?? [];
 }
 
-function lacksSightings(client) {
+export function lacksSightings(client) {
   return client.keys.some(key => !key.seen);
 }
 
-function noSighting(client) {
+export function noSighting(client) {
   return element("span.muted", lacksSightings(client) ? t("Unknown", "未知") : t("Not seen", "暂无记录"));
 }
 
-function lastSighting(client) {
+export function lastSighting(client) {
   const sightings = client.keys.flatMap(sightingsOf);
   return sightings.sort((one, other) => Date.parse(other.at) - Date.parse(one.at))[0];
 }
@@ -37,7 +43,7 @@ function isOldKey(client, key) {
 }
 
 /** The addresses that have not moved to the newest key, as `{ key, address, at }`. */
-function oldKeyUses(client) {
+export function oldKeyUses(client) {
   return client.keys.flatMap(key => {
     const sightings = sightingsOf(key).filter(sighting => isLeftBehind(client, key, sighting));
     return sightings.map(sighting => ({ key, ...sighting }));
@@ -62,7 +68,7 @@ function sightingWithNewKey(client, oldKey, { address }) {
   return newest === oldKey ? undefined : sightingsOf(newest).find(sighting => sighting.address === address);
 }
 
-function keyEnd(key) {
+export function keyEnd(key) {
   if (key.state === "expired") {
     return key.until ? t(`ended ${clock(key.until)}`, `已于 ${clock(key.until)} 失效`) : null;
   }
@@ -71,7 +77,7 @@ function keyEnd(key) {
   return t(`ends in ${left}`, `${left}后失效`);
 }
 
-function keyTable(client) {
+export function keyTable(client) {
   return table(client.keys, key => key.id, [
     { title: t("Key", "密钥"), cell: keyNameCell },
     { title: t("Status", "状态"), cell: key => [keyBadge(client, key), small(keyEnd(key))] },

@@ -1,6 +1,14 @@
 // A new key, shown once, with the lines that a program needs. They follow docs/gateway.md and docs/sdk.md.
 
-function showNewKey(title, client) {
+import { closeButton, dialog, pendingNotice, showDialog } from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { ownerOf } from "../Parts/labels.js";
+import { t } from "../Parts/language.js";
+import { BASE_URL } from "../Parts/requests.js";
+import { status } from "../Parts/status.js";
+import { copyable, small } from "../Parts/widgets.js";
+
+export function showNewKey(title, client) {
   const recipes = recipesFor(client);
   const example = element("div");
   const choice = element("select", { id: "recipe" }, recipes.map(recipe => element("option", recipe.name)));

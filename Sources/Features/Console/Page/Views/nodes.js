@@ -1,6 +1,16 @@
 // The nodes, the lease, and the webhook for alarms.
 
-function nodesView() {
+import { showForm, showOutcome } from "../Parts/dialog.js";
+import { element } from "../Parts/dom.js";
+import { ago, duration, prose } from "../Parts/format.js";
+import { eventList, historyResource } from "../Parts/history.js";
+import { t } from "../Parts/language.js";
+import { canOperate } from "../Parts/permissions.js";
+import { request } from "../Parts/requests.js";
+import { status, statusError } from "../Parts/status.js";
+import { badge, button, card, code, loaded, small, table, viewHeader } from "../Parts/widgets.js";
+
+export function nodesView() {
   const canStepDown = canOperate() && Boolean(status.leader) && status.nodes.length > 1;
   const subtitle = t(`Answered by node ${status.node.name}.`, `本页数据来自节点 ${status.node.name}。`);
   const terms = loaded(historyResource(), data => eventList(data.terms, 10));

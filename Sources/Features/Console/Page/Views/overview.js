@@ -1,6 +1,19 @@
 // The first view: how the last 24 hours went.
 
-function overviewView() {
+import { chartLegend, hourlyChart } from "../Parts/chart.js";
+import { element } from "../Parts/dom.js";
+import { BEIJING_OFFSET_MS, beijingDay, duration, HOUR_MS, MINUTE_MS, number } from "../Parts/format.js";
+import { eventList, historyResource, termList } from "../Parts/history.js";
+import { t } from "../Parts/language.js";
+import { now, resource, withQuery } from "../Parts/requests.js";
+import { callsHref, href } from "../Parts/route.js";
+import { status } from "../Parts/status.js";
+import {
+  failedCallsLink, isRead, pathCell, USAGE_MAX_AGE_MS, usageAppCell, usageClientCell, usageKey,
+} from "../Parts/usage.js";
+import { card, empty, loaded, small, sum, table, viewHeader } from "../Parts/widgets.js";
+
+export function overviewView() {
   const today = resource("today", withQuery("usage", { day: beijingDay(), limit: 500 }), USAGE_MAX_AGE_MS);
   const yesterday = resource("yesterday", withQuery("usage", { day: beijingDay(1), limit: 1 }), MINUTE_MS);
   const traffic = last24Hours(today, yesterday);
