@@ -63,7 +63,7 @@ extension WeChatError {
                 summary: Localized(
                     en: """
                         the IP address\(optional: address, prefix: " ")\
-                        \(optional: node, prefix: " of node ") is not on WeChat's allowlist
+                        \(optional: node, prefix: " of node ") is not on WeChat's allow-list
                         """,
                     zh: """
                         \(optional: node, prefix: "节点 ", suffix: " 的")出口 IP\
@@ -72,7 +72,7 @@ extension WeChatError {
                 ),
                 advice: Localized(
                     en: """
-                        add each node's public IP address to the allowlist. Look for "IP 白名单" at \
+                        add each node's public IP address to the allow-list. Look for "IP 白名单" at \
                         developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 \
                         → 开发设置 (Mini Program). If the app has no token, click "Retry now" in the console (or run \
                         wxkeeper refresh \(appid) with an operator's key)
