@@ -159,7 +159,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} is not ready'
-          description: The load balancer is not sending it traffic. See its console for the cause.
+          description: The load balancer is not sending it traffic. See the node's console for the cause.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperAppsDiffer
@@ -275,7 +275,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot record its calls'
-          description: Calls are served, but missing from the call log and usage. See its console for the cause.
+          description: Calls are served, but missing from the call log and usage. See the console for the cause.
           runbook: docs/calls.md#where-it-is-kept
 
       - alert: WxkeeperEventsWaiting
@@ -325,5 +325,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Users get no reply from a subscriber'
-          description: A reply was late or unusable, or the subscriber responsible for replies has failed. See the console.
+          description: A reply was late or unusable, or the replying subscriber has failed. See the console.
           runbook: docs/callbacks.md#when-something-is-wrong
