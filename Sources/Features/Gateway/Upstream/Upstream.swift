@@ -3,6 +3,7 @@ import HTTPServer
 import HTTPTypes
 import KeeperConfiguration
 import KeeperCore
+import Localization
 import Logging
 import Synchronization
 import TokenAPI
