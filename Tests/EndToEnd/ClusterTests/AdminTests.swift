@@ -3,9 +3,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// When a change is answered, it holds at every node; so none of these tests waits for it to spread.
+/// A change has taken effect on every node by the time the request returns, so these tests never wait for it.
 @Suite(.serialized) struct AdminTests {
-    @Test func aProgramIsAddedAndRevokedAtAllNodesAtOnce() async throws {
+    @Test func addingOrRevokingAClientTakesEffectOnAllNodesImmediately() async throws {
         try await withCluster { cluster in
             let added = try await cluster.admin(0).send(
                 "PUT",
@@ -28,7 +28,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aSecretIsTriedFirstAndThenReplacesOneThatWasReset() async throws {
+    @Test func aNewAppSecretIsVerifiedBeforeItIsSaved() async throws {
         try await withCluster { cluster in
             let path = "/admin/apps/wxnew"
             let secrets = ["the-first-secret-of-the-app", "the-second-secret-of-the-app"]
@@ -66,29 +66,29 @@ import WeChatSimulator
             frozen.send(.resume)
 
             #expect(revoked["pending"] == #"["\#(frozen.name)"]"#)
-            try await eventually("the node refuses the key") { try await frozen.http.get("/token").status == 401 }
+            try await eventually("the node rejects the key") { try await frozen.http.get("/token").status == 401 }
         }
     }
 
-    @Test func aNodeThatHasJustStartedIsNotOverlooked() async throws {
+    @Test func aChangeReachesANodeThatHasJustStarted() async throws {
         try await withCluster { cluster in
-            let newcomer = cluster.nodes[2]
+            let restartedNode = cluster.nodes[2]
             for round in 1...5 {
-                try await newcomer.stop()
-                try await eventually("the node is off the list") {
-                    try await !cluster.admin(0).get("/status").text.contains(newcomer.http.url)
+                try await restartedNode.stop()
+                try await eventually("the node is no longer listed") {
+                    try await !cluster.admin(0).get("/status").text.contains(restartedNode.http.url)
                 }
-                try await newcomer.start()
+                try await restartedNode.start()
 
                 let path = "/admin/clients/shop\(round)"
                 let key = try #require(try await cluster.admin(0).send("PUT", path, json: #"{"apps":"all"}"#)["key"])
 
-                #expect(try await newcomer.http.using(key: key).get("/token?appid=\(stable)").status == 200)
+                #expect(try await restartedNode.http.using(key: key).get("/token?appid=\(stable)").status == 200)
             }
         }
     }
 
-    @Test func aNodeThatRunsWithoutRedisIsListedAsPending() async throws {
+    @Test func aNodeCutOffFromRedisIsListedAsPending() async throws {
         try await withCluster {
             $0.hasRelays = true
         } do: { cluster in
@@ -110,7 +110,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aClusterWithAnAdminStartsWithoutAppsAndIsReady() async throws {
+    @Test func aClusterWithAnAdminAndNoAppsIsHealthy() async throws {
         try await withCluster {
             $0.nodes = 1
             $0.apps = []

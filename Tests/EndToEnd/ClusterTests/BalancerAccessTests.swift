@@ -1,18 +1,18 @@
 import TestSupport
 import Testing
 
-/// What the configurations in `deploy/haproxy` and `deploy/nginx` do with operators' requests.
+/// Tests how the configurations in `deploy/haproxy` and `deploy/nginx` handle admin and operator requests.
 ///
-/// The nodes are played by a script, which shows exactly what has arrived.
+/// A script stands in for the nodes, so the tests can see exactly what the balancer forwards.
 @Suite(.serialized) struct BalancerAccessTests {
-    /// Alive but never ready; answers with what it got, and hangs up on a path that ends in `drop`.
+    /// A stub node that is live but never ready, echoes each request, and disconnects if the path ends in `drop`.
     private static let nodeScript = """
         import http.server, sys, threading
 
         class Node(http.server.BaseHTTPRequestHandler):
             protocol_version = "HTTP/1.1"
 
-            def answer(self):
+            def respond(self):
                 body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
                 if self.path.endswith("drop"):
                     print("dropped", self.command, self.path, flush=True)
@@ -24,7 +24,7 @@ import Testing
                 self.end_headers()
                 self.wfile.write(text.encode())
 
-            do_GET = do_POST = do_PUT = do_DELETE = answer
+            do_GET = do_POST = do_PUT = do_DELETE = respond
 
             def log_message(self, *arguments):
                 pass
@@ -33,16 +33,16 @@ import Testing
             threading.Thread(target=http.server.ThreadingHTTPServer(("127.0.0.1", int(port)), Node).serve_forever).start()
         """
 
-    /// The lab's balancers take this part of the loopback for the internet.
-    private let stranger = ["--interface", "127.1.0.1"]
+    /// The lab's balancers treat this loopback range as public.
+    private let fromPublicAddress = ["--interface", "127.1.0.1"]
 
-    @Test func privateAddressReachesALivingNodeWithItsMethodBodyAndHost() async throws {
+    @Test func aRequestFromAPrivateAddressIsForwardedWithItsMethodBodyAndHost() async throws {
         try await withScriptedNodes { front, _ throws in
             let host = "127.0.0.1:\(front.port)"
             for path in ["/admin/clients/shop", "/operate/refresh"] {
                 for method in ["GET", "POST", "PUT", "DELETE"] {
-                    let answer = try await curl(["--request", method, "--data", "{}", front.url + path])
-                    #expect(answer == "got \(method) \(host) http {} 200")
+                    let response = try await curl(["--request", method, "--data", "{}", front.url + path])
+                    #expect(response == "got \(method) \(host) http {} 200")
                 }
             }
 
@@ -51,41 +51,41 @@ import Testing
         }
     }
 
-    @Test func strangerMayLogInAndLookButNotOperateInAnySpelling() async throws {
-        let spellings = [
+    @Test func aPublicAddressCanReachTheConsoleButNoVariantOfAnAdminPath() async throws {
+        let variants = [
             "/operate/step-down", "/admin/clients", "//admin/clients", "/%61dmin/clients", "/admin%2Fclients",
             "/ADMIN/clients", "/admin/clients/%zz", "/admin/clients/..%2F..%2Fstatus", "/admin/../status",
             "http://elsewhere/admin/clients",
         ]
         try await withScriptedNodes { front, _ throws in
             for path in ["/login", "/logout", "/calls", "/usage", "/status"] {
-                #expect(try await curl(stranger + [front.url + path]).hasSuffix("200"), "\(path)")
+                #expect(try await curl(fromPublicAddress + [front.url + path]).hasSuffix("200"), "\(path)")
             }
-            for target in spellings {
+            for target in variants {
                 let request = ["--request-target", target, "--header", "Host: elsewhere", front.url]
-                #expect(try await curl(stranger + request).contains(/\s(400|403)$/), "\(target)")
+                #expect(try await curl(fromPublicAddress + request).contains(/\s(400|403)$/), "\(target)")
             }
         }
     }
 
-    @Test func proxyOnAPrivateAddressCannotPassOperationsOn() async throws {
+    @Test func anAdminRequestThroughAPrivateProxyIsRejected() async throws {
         try await withScriptedNodes { front, _ throws in
             for header in ["X-Forwarded-For: 10.0.0.9", "X-Real-IP: 203.0.113.9", "Forwarded: for=203.0.113.9"] {
-                let answer = try await curl(["--header", header, front.url + "/admin/clients"])
-                #expect(answer.contains("only from private addresses"), "\(header)")
+                let response = try await curl(["--header", header, front.url + "/admin/clients"])
+                #expect(response.contains("only from private addresses"), "\(header)")
             }
         }
     }
 
-    /// The first request leaves kept connections, on which both curl and the balancers like to try again.
-    @Test func changeIsNotRepeatedWhenItsNodeHangsUp() async throws {
+    /// The first request opens keep-alive connections, on which both curl and the balancers tend to retry.
+    @Test func aChangeIsNotRetriedWhenTheNodeClosesTheConnection() async throws {
         try await withScriptedNodes { front, nodes in
             for method in ["POST", "PUT", "DELETE"] {
-                for folder in ["admin", "operate"] {
-                    let path = "/\(folder)/\(front.port)/drop"
-                    let answers = try await curl(["--request", method, front.url + "/admin/warm-up", front.url + path])
+                for prefix in ["admin", "operate"] {
+                    let path = "/\(prefix)/\(front.port)/drop"
+                    let output = try await curl(["--request", method, front.url + "/admin/warm-up", front.url + path])
 
-                    #expect(answers.hasSuffix("502"))
+                    #expect(output.hasSuffix("502"))
                     try await nodes.waitFor("dropped \(method) \(path)")
                     #expect(nodes.output.ranges(of: "dropped \(method) \(path)").count == 1)
                 }
@@ -93,7 +93,7 @@ import Testing
         }
     }
 
-    /// Runs `body` for each balancer, once that has found the nodes.
+    /// Runs `body` for each balancer once it can reach a node.
     private func withScriptedNodes(_ body: (LabClient, ChildProcess) async throws -> Void) async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
@@ -109,7 +109,7 @@ import Testing
         }
     }
 
-    /// Each body, followed by a space and its status.
+    /// Returns each response body, followed by a space and the status code.
     private func curl(_ arguments: [String]) async throws -> String {
         try await ProcessResult(running: "curl", ["--silent", "--write-out", " %{http_code}"] + arguments).output
     }

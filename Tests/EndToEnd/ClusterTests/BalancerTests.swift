@@ -5,7 +5,7 @@ import WeChatSimulator
 
 /// The configurations in `deploy/haproxy` and `deploy/nginx`.
 @Suite(.serialized) struct BalancerTests {
-    @Test func statusPageAndReasonStayReachableWithoutAnyToken() async throws {
+    @Test func theConsoleAndTheErrorStayReachableWhenNoNodeHasAToken() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
             $0.startsNodes = false
@@ -25,12 +25,12 @@ import WeChatSimulator
         }
     }
 
-    @Test func readsPassAFrozenNodeAndUnsentCallsADeadOne() async throws {
+    @Test func readsFailOverFromAFrozenNodeAndUnsentCallsFromADeadNode() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
             $0.isPatient = false
         } do: { cluster in
-            // Three requests in a row meet each of the three nodes.
+            // With round robin, three consecutive requests cover all three nodes.
             try await cluster.follower().kill()
             try await cluster.fronts.concurrentMap { front throws in
                 for _ in 1...3 {
@@ -49,7 +49,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aReadWaitsForNodesThatAreAllTooSlowForTheirHealthChecks() async throws {
+    @Test func aReadWaitsWhenAllNodesTimeOutOnTheirHealthChecks() async throws {
         try await withCluster {
             $0.balancers = [.haproxy]
             $0.isPatient = false
@@ -57,14 +57,14 @@ import WeChatSimulator
             for node in cluster.nodes {
                 node.send(.suspend)
             }
-            try await eventually("HAProxy gives every node up") {
+            try await eventually("HAProxy marks every node as down") {
                 let log = cluster.sandbox.output
                 return cluster.nodes.allSatisfy { log.contains("Server alive/\($0.name) is DOWN") }
             }
 
-            // One read meets each node, and the first node stays frozen.
+            // One read goes to each node, and the first node stays frozen.
             async let tokens = cluster.nodes.concurrentMap { _ in await cluster.front.token(of: stable) }
-            // Nothing shows that the reads have arrived; a refusal would come at once.
+            // We cannot observe the reads arriving, but HAProxy would reject them immediately.
             try await Task.sleep(for: .milliseconds(500))
             for node in cluster.nodes.dropFirst() {
                 node.send(.resume)
@@ -73,9 +73,9 @@ import WeChatSimulator
         }
     }
 
-    /// curl itself resends a request if a connection that it has used before closes without an answer.
+    /// curl retries a request on its own if a reused connection closes without a response.
     @Test(arguments: Balancer.installed, ["GET", "POST"])
-    func callIsNotRepeatedWhenItsNodeDies(balancer: Balancer, method: String) async throws {
+    func aCallIsNotRetriedWhenItsNodeDies(balancer: Balancer, method: String) async throws {
         try await withCluster {
             $0.balancers = [balancer]
         } do: { cluster in
@@ -96,14 +96,14 @@ import WeChatSimulator
     }
 
     @Test(arguments: Balancer.installed)
-    func codeIsNotSentAgainWhenItsNodeDies(balancer: Balancer) async throws {
+    func aLoginCodeIsNotResentWhenItsNodeDies(balancer: Balancer) async throws {
         try await withCluster {
             $0.balancers = [balancer]
         } do: { cluster in
             let front = cluster.front
             let key = cluster.plan.callerKey
 
-            // These leave a kept connection to every node, which is where balancers like to try again.
+            // Open a keep-alive connection to every node, because balancers tend to retry on those.
             let earlierCodes = (1...6).map { _ in cluster.wechat.issueCode(for: stable) }
             let warmUps = earlierCodes.map { loginURL(at: front, key: key, code: $0) }
             let sessions = try await curl(warmUps).ranges(of: "session_key")
@@ -122,7 +122,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aProxyBeforeTheBalancerDoesNotLendItsAddress() async throws {
+    @Test func aRequestDoesNotInheritThePrivateAddressOfAProxyInFrontOfTheBalancer() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
             $0.nodes = 1
@@ -139,7 +139,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func nodesLearnTheCallersAddressWhichItCannotForge() async throws {
+    @Test func aCallerCannotSpoofItsAddress() async throws {
         let key = "a-key-that-works-from-one-address"
         try await withCluster {
             $0.balancers = Balancer.installed
@@ -147,10 +147,10 @@ import WeChatSimulator
             $0.clients = ["{ id: shop, key: { value: \(key) }, apps: all, can: [login], from: [127.0.0.7] }"]
         } do: { cluster in
             for front in cluster.fronts {
-                let honestLogin = loginURL(at: front, key: key, code: cluster.wechat.issueCode(for: stable))
-                let honest = try await ProcessResult(running: "curl", ["--interface", "127.0.0.7", honestLogin])
+                let genuineLogin = loginURL(at: front, key: key, code: cluster.wechat.issueCode(for: stable))
+                let genuine = try await ProcessResult(running: "curl", ["--interface", "127.0.0.7", genuineLogin])
                     .checked()
-                #expect(honest.contains("session_key"))
+                #expect(genuine.contains("session_key"))
 
                 let forgedLogin = loginURL(at: front, key: key, code: cluster.wechat.issueCode(for: stable))
                 let forgery = ["--interface", "127.0.0.8", "--header", "X-Forwarded-For: 127.0.0.7", forgedLogin]
@@ -161,7 +161,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func largeBodiesStream() async throws {
+    @Test func largeBodiesAreStreamed() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
             $0.nodes = 1
@@ -177,7 +177,7 @@ import WeChatSimulator
                 let upload = try await curl(["--data-binary", "@\(file)", uploadURL])
                 #expect(upload.contains("\"bytes\":\(size)"))
 
-                // A balancer that buffers would wait for the rest, and the node could not refuse the key.
+                // A buffering balancer would wait for the full body, so the node could not reject the key.
                 let unfinishedBody = ["--max-time", "30", "--data", "start", "--header", "Content-Length: \(size)"]
                 let rejection = try await curl(unfinishedBody + [front.url + "/cgi-bin/media/upload?access_token=x"])
                 #expect(rejection.contains("40001"))
@@ -185,7 +185,7 @@ import WeChatSimulator
         }
     }
 
-    /// What curl prints, whatever its exit status.
+    /// Returns curl's output, ignoring its exit status.
     private func curl(_ arguments: [String]) async throws -> String {
         try await ProcessResult(running: "curl", ["--silent"] + arguments).output
     }

@@ -2,31 +2,31 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// A long run has 10 000 pushes and outages of minutes.
+/// A long run sends 10 000 pushes, and its outages last minutes.
 @Suite(.serialized) struct CallbackFailoverTests {
     private let count = isLongRun ? 10_000 : 150
     private let perSecond = isLongRun ? 50 : 15
-    private let patience = Duration.seconds(isLongRun ? 600 : 90)
-    private let absence = Duration.seconds(isLongRun ? 60 : 5)
+    private let deliveryTimeout = Duration.seconds(isLongRun ? 600 : 90)
+    private let subscriberDowntime = Duration.seconds(isLongRun ? 60 : 5)
 
-    @Test func withNothingFailingThereIsNoDuplicateAlthoughWeChatRepeatsEachPush() async throws {
+    @Test func aHealthyClusterDeduplicatesPushesThatWeChatRetries() async throws {
         try await withLoad { _, load in
             try await load.push(count, perSecond: perSecond, .init { $0.overlaps = true })
 
-            try await load.waitForEveryEvent(within: patience)
+            try await load.waitForEveryEvent(within: deliveryTimeout)
             #expect(load.acknowledgedCount == count)
             #expect(load.replyCount == count)
             #expect(load.duplicateCount == 0)
         }
     }
 
-    @Test func everyAcknowledgedEventOutlastsTheLeaderTheMasterAndItsSubscribers() async throws {
+    @Test func acknowledgedEventsSurviveFailuresOfTheLeaderTheRedisMasterAndTheSubscribers() async throws {
         try await withLoad {
             $0.hasSentinel = true
         } do: { cluster, load in
             try await push(
                 load,
-                whileAway: {
+                injecting: {
                     await (try cluster.leader()).kill()
                     try await Task.sleep(for: .seconds(2))
                     await cluster.redis.stop()
@@ -35,14 +35,14 @@ import WeChatSimulator
         }
     }
 
-    /// The old master goes on taking writes for a moment, and a replica goes on confirming them.
-    @Test func noEventIsLostInAFailoverThatAnOperatorOrders() async throws {
+    /// The old master briefly keeps accepting writes, and a replica keeps acknowledging them.
+    @Test func noEventIsLostInAManualRedisFailover() async throws {
         try await withLoad {
             $0.hasSentinel = true
         } do: { cluster, load in
             try await push(
                 load,
-                whileAway: {
+                injecting: {
                     try await eventually("Sentinel fails over", every: .milliseconds(500)) {
                         try await cluster.sentinel?.sentinels[0].run("SENTINEL", "FAILOVER", SentinelSet.name) == "OK"
                     }
@@ -59,7 +59,7 @@ import WeChatSimulator
         } do: { cluster, load in
             try await push(
                 load,
-                whileAway: {
+                injecting: {
                     await cluster.nodes[0].kill()
                     try await cluster.recover()
                 }
@@ -67,7 +67,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func pushesAreAcknowledgedWhileRedisIsAwayAndReachEverybodyOnceItIsBack() async throws {
+    @Test func pushesAreAcknowledgedDuringARedisOutageAndDeliveredAfterwards() async throws {
         try await withLoad { cluster, load in
             let seconds = isLongRun ? 300 : 5
             await cluster.redis.stop()
@@ -76,22 +76,22 @@ import WeChatSimulator
             #expect(load.replyCount == seconds * 20)
 
             try await cluster.redis.start()
-            try await load.waitForEveryEvent(within: patience)
+            try await load.waitForEveryEvent(within: deliveryTimeout)
             #expect(load.duplicateCount == 0)
         }
     }
 
-    /// Pushes while the subscribers are away and `fault` strikes, and expects all that was acknowledged to arrive.
-    private func push(_ load: CallbackLoad, whileAway fault: () async throws -> Void) async throws {
+    /// Sends pushes, injects `fault` while the subscribers are down, and expects every acknowledged event to arrive.
+    private func push(_ load: CallbackLoad, injecting fault: () async throws -> Void) async throws {
         async let pushing: Void = load.push(count, perSecond: perSecond)
         try await eventually("pushes arrive") { load.acknowledgedCount > count / 10 }
         await load.leave()
-        let returnTime = ContinuousClock.now + absence
+        let returnTime = ContinuousClock.now + subscriberDowntime
         try await fault()
         try await Task.sleep(until: returnTime)
         try await load.comeBack()
         if isLongRun {
-            try await load.waitForEveryEvent(within: patience)
+            try await load.waitForEveryEvent(within: deliveryTimeout)
             print("the backlog has arrived after \(ContinuousClock.now - returnTime)")
         }
         try await pushing
@@ -104,7 +104,7 @@ import WeChatSimulator
         if !isLongRun {
             try await load.hurry()
         }
-        try await load.waitForEveryEvent(within: patience)
+        try await load.waitForEveryEvent(within: deliveryTimeout)
         print("acknowledged \(load.acknowledgedCount), duplicates \(load.duplicateCount)")
     }
 

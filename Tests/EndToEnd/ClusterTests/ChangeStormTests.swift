@@ -1,19 +1,19 @@
 import TestSupport
 import Testing
 
-/// Two operators change clients at once, while nodes are killed and Redis is emptied or restored from an old copy.
+/// Two operators change clients concurrently while nodes are killed and Redis is flushed or restored from a backup.
 ///
-/// Unlike in the storm drill, they never pause, and in the end all nodes and Redis's data are lost at once.
+/// Unlike in the storm drill, the operators never pause. At the end, all nodes are killed and Redis is flushed.
 @Suite struct ChangeStormTests {
     private let changeCount = isLongRun ? 1000 : 160
 
-    @Test func noAcknowledgedChangeIsLostAndAllNodesEndUpTheSame() async throws {
+    @Test func noAcknowledgedChangeIsLostAndAllNodesConverge() async throws {
         try await withCluster { cluster in
             let load = try await ChangeLoad(cluster)
 
             async let first: Void = operate(as: .reads, load)
             async let second: Void = operate(as: .calls, load)
-            try await disturb(cluster, load)
+            try await injectFaults(into: cluster, load)
             _ = await (first, second)
             #expect(try await load.lostChanges() == [])
 
@@ -33,10 +33,10 @@ import Testing
         }
     }
 
-    /// Strikes after every twenty changes.
-    private func disturb(_ cluster: Cluster, _ load: ChangeLoad) async throws {
+    /// Injects a fault after every twenty changes.
+    private func injectFaults(into cluster: Cluster, _ load: ChangeLoad) async throws {
         for step in 1..<changeCount / 20 {
-            try await eventually("the operators get on") { load.acknowledgedCount >= step * 20 }
+            try await eventually("more changes succeed") { load.acknowledgedCount >= step * 20 }
             let node = cluster.nodes[step % cluster.nodes.count]
 
             switch step % 4 {
@@ -52,7 +52,7 @@ import Testing
             default:
                 // The node misses some changes, and Redis no longer has them when it returns.
                 await node.kill()
-                try await eventually("the operators get on") { load.acknowledgedCount >= step * 20 + 10 }
+                try await eventually("more changes succeed") { load.acknowledgedCount >= step * 20 + 10 }
                 try await cluster.redis.run("FLUSHALL")
                 try await node.start()
             }

@@ -4,9 +4,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// The nodes' configurations are not the same.
+/// Tests configuration drift between nodes.
 @Suite(.serialized) struct DifferenceTests {
-    /// An edit of one node's configuration, and what the status pages say about it.
+    /// An edit to one node's configuration, and the message that `/status` should show for it.
     private struct Edit {
         let old: String
         let new: String
@@ -16,16 +16,16 @@ import WeChatSimulator
     private static let shop =
         #"{ id: shop, key: { value: "0123456789abcdef0123456789abcdef" }, apps: all, can: [read] }"#
 
-    @Test func everyPageNamesWhatOneNodeHasDifferently() async throws {
+    @Test func everyNodeReportsHowOneNodesConfigurationDiffers() async throws {
         try await withCluster {
             $0.clients = [Self.shop]
         } do: { cluster in
-            let oddNode = try await cluster.follower()
+            let editedNode = try await cluster.follower()
             let edits = [
                 Edit(
                     old: "id: shop",
                     new: "id: leaked",
-                    finding: "client leaked is configured on node \(oddNode.name), but not on"
+                    finding: "client leaked is configured on node \(editedNode.name), but not on"
                 ),
                 Edit(
                     old: "0123456789abcdef0123",
@@ -55,16 +55,16 @@ import WeChatSimulator
             ]
 
             for edit in edits {
-                try oddNode.reload(replacing: edit.old, with: edit.new)
+                try editedNode.reload(replacing: edit.old, with: edit.new)
                 try await cluster.waitUntilAllNodesShow(edit.finding)
 
-                try oddNode.reload(replacing: edit.new, with: edit.old)
+                try editedNode.reload(replacing: edit.new, with: edit.old)
                 try await cluster.waitUntilAllNodesShow("everything is working")
             }
         }
     }
 
-    @Test func aKeyThatOneNodeKeepsIsNamedWithoutRedisToo() async throws {
+    @Test func aKeyLeftOnOneNodeIsReportedEvenWithoutRedis() async throws {
         try await withCluster {
             $0.clients = [Self.shop]
         } do: { cluster in
@@ -78,7 +78,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func leaderWithAnOldSecretHandsOverAndTheDeadTokenIsReplaced() async throws {
+    @Test func aLeaderWithAnOutdatedSecretStepsDownSoThatTheTokenCanBeReplaced() async throws {
         try await withCluster { cluster in
             let leader = try await cluster.leader()
             let updatedNode = try await cluster.follower()
@@ -95,7 +95,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func nothingOfThePreviousCorporationIsServedOrUsed() async throws {
+    @Test func changingTheCorpIDDiscardsTheOldTokenAndPasses() async throws {
         try await withCluster {
             $0.nodes = 1
             $0.apps = [LabApp(office, .wecom, corporation: "wwfirst", settings: "publish: [{ key: office-token }]")]

@@ -6,20 +6,20 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Whatever happens to Redis, an acknowledged event arrives, and no backlog costs a token.
+/// Acknowledged events are delivered whatever happens to Redis, and a backlog never affects tokens.
 @Suite(.serialized) struct EventLossTests {
     enum RedisLoss: CaseIterable {
         case emptyRestart
         case flush
         case oldBackup
-        /// One of the keys of each queue.
+        /// Redis evicts one key of each queue.
         case eviction
     }
 
     private static let isDown: SimulatedSubscriber.Behavior = { _ in .status(502) }
 
     @Test(arguments: RedisLoss.allCases)
-    func waitingEventsOutlastRedisLosingThem(loss: RedisLoss) async throws {
+    func queuedEventsSurviveDataLossInRedis(loss: RedisLoss) async throws {
         try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
             let redis = stage.cluster.redis
             try await redis.run("SAVE")
@@ -45,10 +45,10 @@ import WeChatSimulator
         }
     }
 
-    @Test func aBacklogThatFillsRedisCostsNoTokenAndNoEvent() async throws {
+    @Test func aBacklogThatFillsRedisLosesNoTokensOrEvents() async throws {
         let plan = { (plan: inout ClusterPlan) in
             plan.apps.append(LabApp(classic, .classic))
-            // The nodes cannot find out how small this Redis is.
+            // The ACL prevents the nodes from reading the memory limit.
             plan.redisSettings = ["maxmemory 5mb", "user default on nopass ~* &* +@all -@dangerous"]
         }
         try await Stage.with(nodes: 2, behavior: Self.isDown, plan: plan) { stage in
@@ -63,7 +63,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aBacklogThatIsLargerThanRedisArrivesWhole() async throws {
+    @Test func aBacklogThatDoesNotFitInRedisIsFullyDelivered() async throws {
         try await Stage.with(behavior: Self.isDown, plan: { $0.redisSettings = ["maxmemory 8mb"] }) { stage in
             await stage.cluster.redis.stop()
             let messages = try await stage.pushMany(120, padding: 20_000)
@@ -74,7 +74,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aSingleNodeTakesItsBacklogIntoAClusterUnderAnotherName() async throws {
+    @Test func aSingleNodeKeepsItsBacklogWhenItJoinsAClusterUnderANewName() async throws {
         try await Stage.with(nodes: 2, behavior: Self.isDown, plan: { $0.startsNodes = false }) { stage in
             let node = stage.cluster.nodes[0]
             let section = String(try #require(readFile(node.file).firstMatch(of: /(?s)cluster:.*?\nnode:/)).output)
@@ -83,7 +83,7 @@ import WeChatSimulator
             let messages = try await stage.pushMany(20, at: [0])
             try await node.stop()
 
-            // The other node leads, and does not have the single node's secret.
+            // The other node becomes the leader, and does not have the single node's secret.
             try await stage.cluster.nodes[1].start()
             try await stage.cluster.leader(after: node)
             try node.configure(replacing: "node:\n  id: a", with: section + "\n  id: renamed")
@@ -93,7 +93,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aNodeWithASmallLimitDropsNoEventOfAnother() async throws {
+    @Test func aSmallInboxSizeOnOneNodeDoesNotDropEventsFromOtherNodes() async throws {
         try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
             let messages = try await stage.pushMany(40, at: [0], padding: 20_000)
             let small = stage.cluster.nodes[1]
@@ -106,7 +106,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func whatRedisHasQueuedOutlastsTheDiskOfItsNode() async throws {
+    @Test func eventsQueuedInRedisSurviveTheLossOfANodesDisk() async throws {
         try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
             let messages = try await stage.pushMany(40, at: [1])
             try await eventually(stage.cluster.nodes[1].http, shows: #""backlog":40,"client":"worker""#, at: "/inbox")
@@ -118,13 +118,13 @@ import WeChatSimulator
         }
     }
 
-    @Test(.enabled { await canUnshare() }) func aFullDiskTakesPushesAgainOnceItsBacklogHasDrained() async throws {
+    @Test(.enabled { await canUnshare() }) func aNodeWithAFullDiskAcceptsPushesOnceItsBacklogDrains() async throws {
         let plan = { (plan: inout ClusterPlan) in
             plan.isSingleNode = true
             plan.startsNodes = false
         }
         try await Stage.with(behavior: Self.isDown, plan: plan) { stage in
-            // A node leaves 128 MB free, so this disk has room for two.
+            // A node keeps 128 MB free, which leaves 2 MB for events.
             try await stage.cluster.nodes[0].start(stage.cluster.launcher(mounting: "130m", at: "state-a"))
 
             var messages: Set<String> = []
@@ -141,7 +141,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func theQueueDrainsWhileNobodyLeads() async throws {
+    @Test func theQueueDrainsWithoutALeader() async throws {
         try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
             let messages = try await stage.pushMany(10)
             try await stage.cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~*:events:*")
@@ -151,7 +151,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func anEntryThatDoesNotDecryptIsAnAlarmAndIsRepaired() async throws {
+    @Test func anEntryThatFailsToDecryptRaisesAnAlarmAndIsRepaired() async throws {
         try await Stage.with(behavior: Self.isDown) { stage in
             let messages = try await stage.pushMany(1)
             let key = stage.cluster.redisKey("events:queue:\(stable)/program")
@@ -163,7 +163,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func discardingReachesEveryDiskAndNamesTheNodesThatItDoesNot() async throws {
+    @Test func discardClearsEveryRunningNodeAndListsTheOthersAsPending() async throws {
         try await Stage.with(nodes: 3) { stage in
             let front = stage.cluster.front
             try await stage.pushMany(4, at: [0, 1])
@@ -179,7 +179,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func theConsoleCountsTheEventsThatOnlyAStoppedNodeHasAndThenTheirLoss() async throws {
+    @Test func theConsoleCountsEventsStrandedOnAStoppedNodeAndReportsTheirLoss() async throws {
         try await Stage.with(nodes: 2) { stage in
             let front = stage.cluster.front
             let node = stage.cluster.nodes[1]
@@ -200,7 +200,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aBacklogOutlastsThePreviousSecret() async throws {
+    @Test func aBacklogSurvivesRotatingTheClusterSecret() async throws {
         try await Stage.with(behavior: Self.isDown) { stage in
             let node = stage.cluster.nodes[0]
             let messages = try await stage.pushMany(5)
@@ -220,7 +220,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func waitingEventsDoNotKeepRedisBusy() async throws {
+    @Test func queuedEventsDoNotKeepRedisBusy() async throws {
         let arrivalCount = Atomic(0)
         let hangs: SimulatedSubscriber.Behavior = { _ in
             arrivalCount.add(1, ordering: .relaxed)
@@ -239,7 +239,7 @@ import WeChatSimulator
                 try await pusher.push(SimulatedPusher.text("hello"))
                 try await eventually("all subscribers hang") { arrivalCount.load(ordering: .relaxed) == 32 }
 
-                // The node's timers set the pace, so a faster machine runs no more scripts.
+                // Polling is driven by timers, so a faster machine does not run more scripts.
                 let start = ContinuousClock.now
                 try await cluster.redis.run("CONFIG", "RESETSTAT")
                 try await Task.sleep(for: .seconds(3))
@@ -250,7 +250,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func anAppOfAnotherCorporationDoesNotInheritTheBacklogOfItsName() async throws {
+    @Test func anAppDoesNotInheritTheBacklogWhenItsCorpIDChanges() async throws {
         let first = SimulatedKeys(receiver: "wwfirst")
         let callback = "callback: { \(first.yaml), subscribers: [{ id: worker, client: worker }] }"
         try await withCluster {
@@ -273,7 +273,7 @@ import WeChatSimulator
 }
 
 extension Cluster {
-    /// Returns a script that runs `wxkeeper` with a file system of this size at a folder of the sandbox.
+    /// Returns a script that mounts a tmpfs of the given size in the sandbox and then runs `wxkeeper`.
     fileprivate func launcher(mounting size: String, at folder: String) async throws -> String {
         let path = "\(sandbox.path)/\(folder)"
         let mount = "mkdir -p \(path) && mount -t tmpfs -o size=\(size),mode=700 none \(path)"
@@ -288,7 +288,7 @@ extension Cluster {
 }
 
 extension Stage {
-    /// Pushes different messages to the nodes in turn, and returns them once each is acknowledged.
+    /// Pushes distinct messages to the nodes round robin, and returns them once all are acknowledged.
     @discardableResult
     fileprivate func pushMany(
         _ count: Int,
@@ -299,8 +299,8 @@ extension Stage {
         let nodes = nodes ?? Array(cluster.nodes.indices)
         let messages = try await (0..<count).concurrentMap(limit: 4) { index in
             let message = SimulatedPusher.text("\(prefix) \(index)" + String(repeating: ".", count: padding))
-            let answer = try await push(message, at: nodes[index % nodes.count], .init { $0.timeout = .seconds(30) })
-            guard answer == .success else { throw LabError("a push got \(answer)") }
+            let response = try await push(message, at: nodes[index % nodes.count], .init { $0.timeout = .seconds(30) })
+            guard response == .success else { throw LabError("a push got \(response)") }
             return message
         }
         return Set(messages)
@@ -322,7 +322,7 @@ extension Stage {
         }
     }
 
-    /// Fetches and acknowledges as the worker until it has the messages, and returns all that it got.
+    /// Pulls and acknowledges events until the worker has all of `messages`, and returns everything it received.
     fileprivate func pull(until messages: Set<String>) async throws -> Set<String> {
         struct Page: Decodable {
             let events: [[String: String]]

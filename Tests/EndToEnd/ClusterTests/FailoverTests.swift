@@ -2,19 +2,19 @@ import Testing
 
 /// A sample of the drills.
 @Suite(.serialized) struct FailoverTests {
-    @Test func leaderKilledInACallIsFollowedByOneRepair() async throws {
+    @Test func killingTheLeaderDuringACallCausesOneExtraRotation() async throws {
         try await expectDrillToPass("kill-leader-in-call")
     }
 
-    @Test func leaderThatIsCutOffIsReplacedOverTLS() async throws {
+    @Test func aPartitionedLeaderIsReplacedOverTLS() async throws {
         try await expectDrillToPass("cut-leader", hasTLS: true)
     }
 
-    @Test func oldBackupBringsNoDeadTokenBack() async throws {
+    @Test func restoringAnOldBackupDoesNotBringBackAnInvalidToken() async throws {
         try await expectDrillToPass("redis-restore")
     }
 
-    @Test func sentinelFailoverGoesUnnoticed() async throws {
+    @Test func sentinelFailoverDoesNotAffectCallers() async throws {
         try await expectDrillToPass("redis-failover")
     }
 }

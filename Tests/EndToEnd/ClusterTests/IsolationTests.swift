@@ -8,11 +8,11 @@ import WeChatSimulator
 
 private let workerKey = "the-key-of-the-worker"
 private let worker = "{ id: worker, key: { value: \(workerKey) }, apps: all, can: [listen] }"
-/// Plain mode names no receiver, so these keys work for any app.
+/// Plain mode has no receiver ID, so these keys work for any app.
 private let plainKeys = SimulatedKeys(token: "thePlainToken", aesKey: nil, receiver: "")
 
-/// Counts the messages that a subscriber is sitting on.
-private final class Hanging: Sendable {
+/// Counts the messages that a subscriber has received but not responded to.
+private final class HangingSubscriber: Sendable {
     private let currentCount = Atomic(0)
 
     var count: Int { currentCount.load(ordering: .relaxed) }
@@ -31,8 +31,8 @@ private final class Hanging: Sendable {
 @Suite(.serialized) struct IsolationTests {
     // MARK: Descriptors and connections
 
-    @Test func tokensAreServedAndRenewedWith1024FilesWhileASubscriberOf64AppsHangs() async throws {
-        let hanging = Hanging()
+    @Test func aHangingSubscriberOf64AppsDoesNotExhaust1024FileDescriptors() async throws {
+        let hanging = HangingSubscriber()
         try await SimulatedSubscriber.run(keys: plainKeys, behavior: hanging.behavior) { program in
             let callback = "callback: { \(plainKeys.yaml), subscribers: [{ id: program, url: '\(program.url)' }] }"
             try await withCluster {
@@ -44,12 +44,12 @@ private final class Hanging: Sendable {
                 try await cluster.plan.apps.concurrentMap(limit: 8) { app in
                     let pusher = SimulatedPusher(url: "\(cluster.front.url)/callback/\(app.id)", keys: plainKeys)
                     for number in 0..<16 {
-                        let answer = try await pusher.push(SimulatedPusher.text("hang \(number)"))
-                        #expect(answer == .success)
+                        let response = try await pusher.push(SimulatedPusher.text("hang \(number)"))
+                        #expect(response == .success)
                     }
                 }
 
-                // Only a backlog that is ten seconds old goes out in parallel.
+                // Events are only sent concurrently once the backlog is ten seconds old.
                 let end = ContinuousClock.now + .seconds(15)
                 while .now < end {
                     try await cluster.nodes.concurrentMap { try await $0.readOnNewConnection("wx0") }
@@ -62,8 +62,8 @@ private final class Hanging: Sendable {
         }
     }
 
-    @Test func aReplayedPushKeepsOutNeitherReadsNorOtherPushes() async throws {
-        let hanging = Hanging()
+    @Test func aFloodOfReplayedPushesDoesNotBlockReadsOrOtherPushes() async throws {
+        let hanging = HangingSubscriber()
         try await SimulatedSubscriber.run(keys: plainKeys, behavior: hanging.behavior) { program in
             let subscriber = "{ id: program, url: '\(program.url)', replies: only }"
             try await withCluster {
@@ -78,7 +78,7 @@ private final class Hanging: Sendable {
                 let target = try HTTPURL("\(url)?timestamp=\(time)&nonce=1&signature=\(signature)")
                 let captured = CurlRequest(target, method: "POST", body: Array(SimulatedPusher.text("hang").utf8))
 
-                // That is more than the node has connections.
+                // Send more replays than the node's connection limit.
                 let attacker = CurlClient()
                 let replays = await (0..<600).concurrentMap(limit: 16) { _ in
                     try? await attacker.open(captured, before: .now + .seconds(60))
@@ -86,21 +86,21 @@ private final class Hanging: Sendable {
                 try await eventually("the subscriber has the push") { hanging.count > 0 }
 
                 try await cluster.nodes[0].readOnNewConnection(stable)
-                let answer = try await SimulatedPusher(url: url, keys: plainKeys).push(SimulatedPusher.text("hello"))
-                #expect("\(answer)".contains("echo: hello"))
-                // Four go out at a time, and four more whenever those time out, so a slow machine sees more.
+                let response = try await SimulatedPusher(url: url, keys: plainKeys).push(SimulatedPusher.text("hello"))
+                #expect("\(response)".contains("echo: hello"))
+                // The node sends four at a time and four more after each timeout, so a slow machine sees more.
                 #expect(hanging.count <= 100)
                 extendLifetime(replays)
             }
         }
     }
 
-    @Test func acknowledgementsBeyondTheCapAreRejected() async throws {
+    @Test func acknowledgementsOverTheConcurrencyLimitAreRejected() async throws {
         try await withPullSubscriber { cluster, _ in
             let client = cluster.front.using(key: workerKey)
             let body = String(utf8: JSON.encode(["ids": ["0123456789abcdef0123456789abcdef"]]))
 
-            // They stay in progress while Redis is frozen.
+            // Freeze Redis to keep the requests in flight.
             cluster.redis.freeze()
             defer { cluster.redis.wake() }
             try await eventually("one is rejected") {
@@ -115,7 +115,7 @@ private final class Hanging: Sendable {
     // MARK: CPU
 
     @Suite(.enabled(if: isBenchmarkRun)) struct CostTests {
-        @Test func lineFeedsMakeAForgedPushNoMoreExpensive() async throws {
+        @Test func lineFeedsDoNotMakeAForgedPushMoreExpensive() async throws {
             try await IsolationTests().withPullSubscriber { cluster, _ in
                 let node = cluster.nodes[0]
                 let time = Int(Date.now.timeIntervalSince1970)
@@ -124,15 +124,15 @@ private final class Hanging: Sendable {
                     let text = String(repeating: unit, count: 16_000)
                     return try await node.http.send("POST", target, json: "<xml><Encrypt>\(text)</Encrypt></xml>")
                 }
-                // It is about 0.7, and 2 to 8 if the body is parsed before its signature is checked.
+                // The ratio is about 0.7. It rises to 2 to 8 if the body is parsed before the signature check.
                 #expect(ratio < 1.5)
             }
         }
     }
 
-    // MARK: Keys and users' text
+    // MARK: Keys and user input
 
-    @Test func whateverAUserTypesInCompatibleModeIsDeliveredAsText() async throws {
+    @Test func markupInUserInputIsDeliveredAsTextInCompatibleMode() async throws {
         let texts = [
             "a[b[0]]>1", "<Encrypt>AAAA</Encrypt>", "]]></Content><Encrypt>AAAA</Encrypt><Content><![CDATA[",
             "]]></Content><Event>subscribe</Event><Content><![CDATA[",
@@ -140,8 +140,8 @@ private final class Hanging: Sendable {
         try await withPullSubscriber { cluster, keys in
             let pusher = SimulatedPusher(url: "\(cluster.front.url)/callback/\(stable)", keys: keys)
             for text in texts {
-                let answer = try await pusher.push(SimulatedPusher.text(text), .init { $0.isCompatible = true })
-                #expect(answer == .success, "\(text)")
+                let response = try await pusher.push(SimulatedPusher.text(text), .init { $0.isCompatible = true })
+                #expect(response == .success, "\(text)")
             }
 
             let events = try await cluster.front.using(key: workerKey).get("/events?wait=10").text
@@ -154,7 +154,7 @@ private final class Hanging: Sendable {
         "token: { value: anotherToken }, aes-key: { value: \(String(repeating: "A", count: 42))B }",
         "token: { value: theAccountsToken }, mode: plain",
     ])
-    func listenIsRejectedWhileTheSubscriberHasAKeyOfTheAccount(settings: String) async throws {
+    func listenIsRejectedIfTheSubscriberSharesAKeyWithTheAccount(settings: String) async throws {
         try await withPullSubscriber(settings) { cluster, keys in
             let pusher = SimulatedPusher(url: "\(cluster.front.url)/callback/\(stable)", keys: keys)
             try await pusher.push(SimulatedPusher.text("hello"))
@@ -234,7 +234,7 @@ extension LabNode {
         func cost(of unit: String) async throws -> Double {
             let start = try cpuTicks()
             var count = 0
-            // The kernel counts in ticks of 10 ms, so it takes a few dozen for a usable figure.
+            // The kernel counts CPU time in 10 ms ticks, so a usable measurement needs a few dozen.
             while try cpuTicks() - start < 30 {
                 _ = try await send(unit)
                 count += 1

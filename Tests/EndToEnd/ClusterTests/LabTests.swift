@@ -3,9 +3,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// The laboratory itself.
+/// Tests `wxkeeper-lab` itself.
 @Suite(.serialized) struct LabTests {
-    @Test func judgeFindsEveryKindOfViolation() async throws {
+    @Test func theDrillReportDetectsEveryKindOfViolation() async throws {
         let other = LabApp("wxother")
         var plan = ClusterPlan()
         plan.apps.append(other)
@@ -19,13 +19,13 @@ import WeChatSimulator
             let calls = Recorder.Calls(app: other.id, perSecond: 5)
 
             let recording = await Recorder.record(cluster, readsPerSecond: 20, calls: calls) { [wechatClient] _ in
-                // The first message is delivered again, and WeChat drops a later one but says that it is done.
+                // Deliver the first message twice, and make WeChat drop a later one but report success.
                 try await eventually("the first call is done") { cluster.wechat.messages["call 1"] != nil }
                 let send = "/cgi-bin/message/send?access_token=\(try await cluster.token(of: other.id))"
                 try await wechatClient.send("POST", send, json: #"{"text":{"content":"call 1"}}"#)
                 cluster.wechat.arm(SimulatedFault(.error(0), endpoint: .message, times: 1))
 
-                // The node goes on serving a dead token, while two slow fetches overlap.
+                // The node keeps serving a revoked token while two slow fetches overlap.
                 cluster.wechat.revoke(stable)
                 cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, delayAfter: .seconds(10)))
                 try await (1...2).concurrentMap { _ in try await wechatClient.get(fetch) }
@@ -34,7 +34,7 @@ import WeChatSimulator
                 try await Task.sleep(for: .seconds(1))
             }
 
-            // This drill allows one rotation, so the second is needless.
+            // This drill allows one rotation, so the second counts as a violation.
             let drill = try #require(Drill.all.first { $0.neededRotations == 1 })
             let result = DrillResult(drill, runs: [recording])
             let page = DrillReport([result], options: Drill.Options()).html
@@ -76,7 +76,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func drillCommandPrintsFiguresAndWritesAReport() async throws {
+    @Test func theDrillCommandPrintsStatisticsAndWritesAReport() async throws {
         try await Sandbox.with { sandbox in
             let report = sandbox.path + "/report.html"
             let arguments = [
@@ -90,7 +90,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func simulatorEndsCleanlyWhileCallersConnect() async throws {
+    @Test func theSimulatorExitsCleanlyWhileClientsAreConnecting() async throws {
         let connectAndKill = """
             port=$0 simulator=$1
             for count in {1..600}; do
@@ -110,7 +110,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func worldsCommandNamesTheSeedOfAViolation() async throws {
+    @Test func theWorldsCommandPrintsTheFailingSeed() async throws {
         try await ProcessResult(running: "wxkeeper-lab", ["worlds", "3"]).checked()
 
         let broken = try await ProcessResult(
@@ -129,7 +129,7 @@ import WeChatSimulator
         #expect(undocumented == [])
     }
 
-    /// grep gets the text as its input, since it would find itself if the text were an argument.
+    /// Passes the text on standard input, because grep would match its own command line otherwise.
     private func isAnyProcessMentioning(_ text: String) async throws -> Bool {
         let search = try await ProcessResult(running: "sh", ["-c", "grep -lsFf - /proc/[0-9]*/cmdline"], input: text)
         return !search.output.isEmpty

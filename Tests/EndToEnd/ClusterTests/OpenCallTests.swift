@@ -4,16 +4,16 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Something happens to the leader around a rotating call.
+/// Tests leader failures while a call that rotates the token is in flight.
 @Suite(.serialized) struct OpenCallTests {
-    @Test func stoppedLeaderStillStoresItsToken() async throws {
+    @Test func aLeaderThatIsShuttingDownStillStoresTheNewToken() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]
         } do: { cluster in
             let leader = try await cluster.leader()
             cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayAfter: .seconds(1)))
             async let response = leader.http.forceRefresh(classic) { cluster.wechat.hasStruck }
-            try await eventually("the call is open") { cluster.issuedTokens == 2 }
+            try await eventually("the call is in flight") { cluster.issuedTokens == 2 }
 
             try await leader.stop()
 
@@ -24,7 +24,7 @@ import WeChatSimulator
     }
 
     /// The frozen leader's request arrives after its successor's, so the stored token is no longer the newest.
-    @Test func leaderFrozenJustBeforeSendingIsRepairedWhenItWakes() async throws {
+    @Test func theTokenIsReplacedAfterAFrozenLeaderResumesAndSendsItsRequest() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]
             $0.overlap = .seconds(20)
@@ -60,7 +60,7 @@ import WeChatSimulator
     }
 
     /// `withCluster` fails the test if the successor's call overlaps the slow one.
-    @Test func callOfALeaderWithLongerTimeoutsIsWaitedFor() async throws {
+    @Test func aNewLeaderWaitsForTheCallOfAPreviousLeaderWithLongerTimeouts() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]
             $0.overlap = .seconds(20)
@@ -81,14 +81,14 @@ import WeChatSimulator
 
             cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayBefore: .seconds(7.5)))
             async let _ = slowNode.http.forceRefresh(classic) { cluster.wechat.hasStruck }
-            try await eventually("the call is open") { cluster.wechat.hasStruck }
+            try await eventually("the call is in flight") { cluster.wechat.hasStruck }
 
             slowNode.relays[.redis]?.cut()
             try await eventually("the next leader has called too") { cluster.issuedTokens >= 3 }
         }
     }
 
-    /// A `send` that stops the process once, after its last look at the clock, if the trigger file exists.
+    /// Overrides `send` to stop the process once, after its last deadline check, if the trigger file exists.
     private static let freezer = """
         #include <signal.h>
         #include <stdlib.h>

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// What operators do to a cluster, and how they repair one.
+/// Tests routine operations on a cluster, and recovery from common errors.
 @Suite(.serialized) struct OperationTests {
     private let otherSecret = String(repeating: "ab", count: 16)
 
@@ -25,7 +25,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func failedReloadIsAnAlarmEverywhereUntilOneSucceeds() async throws {
+    @Test func aFailedReloadRaisesAnAlarmOnAllNodesUntilAReloadSucceeds() async throws {
         try await withCluster {
             $0.startsNodes = false
         } do: { cluster in
@@ -35,18 +35,18 @@ import WeChatSimulator
             let alarm = "reload failed on node \(brokenNode.name)"
 
             try brokenNode.reload(replacing: "clients:", with: "cleints:")
-            try await eventually("the robot is told") { cluster.alarms.contains(alarm) }
+            try await eventually("the webhook receives the alarm") { cluster.alarms.contains(alarm) }
             try await cluster.waitUntilAllNodesShow(alarm)
             try await eventually(brokenNode.http, shows: #"wxkeeper_alarms{kind="reload-failed"} 1"#, at: "/metrics")
 
             try brokenNode.reload(replacing: "cleints:", with: "clients:")
             for node in cluster.nodes {
-                try await eventually("the alarm is gone") { try await !node.http.get("/status").text.contains(alarm) }
+                try await eventually("the alarm clears") { try await !node.http.get("/status").text.contains(alarm) }
             }
         }
     }
 
-    @Test func followerPassesOperatorsRequestsOnAndTheHistoryNamesTheClient() async throws {
+    @Test func aFollowerForwardsOperatorRequestsAndTheHistoryRecordsTheClient() async throws {
         try await withCluster { cluster in
             let leader = try await cluster.leader()
             let follower = try await cluster.follower()
@@ -64,7 +64,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func everyNodeShowsTheOthersVersionConfigurationAndReload() async throws {
+    @Test func statusShowsTheVersionConfigurationAndReloadTimeOfEveryNode() async throws {
         struct Status: Decodable {
             struct Node: Decodable {
                 let version: String
@@ -86,7 +86,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func failedTestAlarmShowsEverywhereUntilOneIsDelivered() async throws {
+    @Test func allNodesReportAFailingWebhookUntilATestAlarmIsDelivered() async throws {
         try await withCluster {
             $0.startsNodes = false
         } do: { cluster in
@@ -107,7 +107,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func chineseHistoryDoesNotCallAStepDownARefresh() async throws {
+    @Test func theChineseHistoryDoesNotDescribeAStepDownAsARefresh() async throws {
         try await withCluster { cluster in
             let leader = try await cluster.leader()
             let environment = [
@@ -115,13 +115,13 @@ import WeChatSimulator
                 "WXKEEPER_KEY": cluster.plan.key,
                 "WXKEEPER_LANG": "zh",
             ]
-            try await eventually("the leader hands over", every: .milliseconds(250)) {
+            try await eventually("the leader steps down", every: .milliseconds(250)) {
                 let stepDown = try await ProcessResult(running: "wxkeeper", ["step-down"], environment: environment)
                 return stepDown.ending == .exited(0)
             }
 
             var history = ""
-            try await eventually("the history has it", every: .milliseconds(250)) {
+            try await eventually("the history shows the step-down", every: .milliseconds(250)) {
                 history = try await ProcessResult(running: "wxkeeper", ["history"], environment: environment).output
                 return history.contains("主动让出 leader")
             }
@@ -129,7 +129,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func reloadPresentsANewCertificate() async throws {
+    @Test func reloadAppliesANewCertificate() async throws {
         try await withCluster {
             $0.hasTLS = true
             $0.nodes = 1
@@ -141,11 +141,11 @@ import WeChatSimulator
             #expect(await caller.token(of: stable) == nil)
 
             try cluster.reload(replacing: "\(old.path), key: \(old.keyPath)", with: "\(new.path), key: \(new.keyPath)")
-            try await eventually("it is presented") { await caller.token(of: stable) != nil }
+            try await eventually("the node serves the new certificate") { await caller.token(of: stable) != nil }
         }
     }
 
-    @Test func clusterThatIsKilledAltogetherReturnsWithTheSameToken() async throws {
+    @Test func theTokenSurvivesKillingAllNodes() async throws {
         try await withCluster { cluster in
             for node in cluster.nodes {
                 await node.kill()
@@ -157,35 +157,35 @@ import WeChatSimulator
         }
     }
 
-    @Test func nodeWithAnotherClusterSecretStaysOutAndSaysWhy() async throws {
+    @Test func aNodeWithTheWrongClusterSecretIsNotReadyAndReportsWhy() async throws {
         try await withCluster { cluster in
             let secret = cluster.plan.clusterSecret
-            let stranger = try await cluster.follower()
-            try await stranger.stop()
-            try stranger.configure(replacing: secret, with: String(secret.reversed()))
-            try await stranger.start()
+            let misconfigured = try await cluster.follower()
+            try await misconfigured.stop()
+            try misconfigured.configure(replacing: secret, with: String(secret.reversed()))
+            try await misconfigured.start()
 
-            try await eventually(stranger.http, shows: "cluster.secret")
-            #expect(try await stranger.http.get("/readyz").status == 503)
+            try await eventually(misconfigured.http, shows: "cluster.secret")
+            #expect(try await misconfigured.http.get("/readyz").status == 503)
         }
     }
 
-    @Test func wrongAppSecretIsRepairedByAReload() async throws {
+    @Test func aReloadRecoversFromAWrongAppSecret() async throws {
         try await withCluster {
             $0.startsNodes = false
         } do: { cluster in
-            let rightSecret = cluster.plan.apps[0].secret
-            try cluster.reload(replacing: rightSecret, with: otherSecret)
+            let correctSecret = cluster.plan.apps[0].secret
+            try cluster.reload(replacing: correctSecret, with: otherSecret)
             try await cluster.startNodes()
             try await cluster.waitUntilAllNodesShow("40125", at: "/token?appid=\(stable)")
 
             try await expectRepair(in: cluster) {
-                try cluster.reload(replacing: otherSecret, with: rightSecret)
+                try cluster.reload(replacing: otherSecret, with: correctSecret)
             }
         }
     }
 
-    @Test func afterAnAppSecretResetEveryNodeGivesTheReasonAndTheNextAttempt() async throws {
+    @Test func everyNodeReportsTheErrorAndTheNextRetryAfterAnAppSecretReset() async throws {
         try await withCluster { cluster in
             let deadToken = try #require(cluster.wechat.token(of: stable))
             cluster.wechat.put(SimulatedApp(id: stable, secret: otherSecret))
@@ -193,12 +193,12 @@ import WeChatSimulator
             try await cluster.front.report(deadToken, of: stable)
 
             try await cluster.waitUntilAllNodesShow("40125", at: "/token?appid=\(stable)")
-            // The next attempt is an hour away, so the seconds begin with 35.
+            // The next retry is almost an hour away, so the value is 35xx seconds.
             try await cluster.waitUntilAllNodesShow(#""next_attempt_seconds":35"#, at: "/status?search=\(stable)")
         }
     }
 
-    @Test func allowListIsRepairedByAForcedRefresh() async throws {
+    @Test func aForcedRefreshRecoversAfterTheAllowListIsFixed() async throws {
         try await withCluster {
             $0.apps[0].simulated.allowList = ["192.0.2.1"]
             $0.startsNodes = false
@@ -213,7 +213,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func everyNodesPageNamesTheAddressRefusedAtAnothersGateway() async throws {
+    @Test func everyNodeReportsAnAddressThatWeChatRejectedInAGatewayCall() async throws {
         try await withCluster { cluster in
             var app = cluster.plan.apps[0].simulated
             app.allowList = ["192.0.2.1"]
@@ -226,8 +226,8 @@ import WeChatSimulator
         }
     }
 
-    /// A classic token, or a forced one, takes 5.8 s longer: no rotating call follows a change of Redis any sooner.
-    @Test func lostRedisCostsNoReadAndIsRepairedByStartingIt() async throws {
+    /// A classic token or a forced refresh would take 5.8 s longer, because rotations wait that long after a restart.
+    @Test func readsSucceedDuringARedisOutageAndRefreshesWorkAfterwards() async throws {
         try await withCluster { cluster in
             await cluster.expectUnnoticed {
                 await cluster.redis.stop()
@@ -239,7 +239,7 @@ import WeChatSimulator
             cluster.wechat.revoke(stable)
             try await expectRepair(in: cluster) {
                 try await cluster.redis.start()
-                try await eventually("a report is heard", every: .milliseconds(200)) {
+                try await eventually("a report triggers a refresh", every: .milliseconds(200)) {
                     try await cluster.front.report(deadToken, of: stable)
                     return cluster.wechat.token(of: stable) != deadToken
                 }
@@ -249,7 +249,7 @@ import WeChatSimulator
 
     /// Expects that every node serves a token after `repair`.
     ///
-    /// Left alone, a node would pause for minutes after a refusal, which is longer than `token(of:)` waits.
+    /// Without it, a node backs off for minutes after a rejection, which is longer than `token(of:)` waits.
     private func expectRepair(in cluster: Cluster, by repair: () async throws -> Void) async throws {
         try await repair()
         try await cluster.token(of: stable)

@@ -4,13 +4,13 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Redis stays away.
+/// Tests long Redis outages.
 @Suite(.serialized) struct OutageTests {
-    @Test func drillCostsNoRead() async throws {
+    @Test func noReadFailsInTheOutageDrill() async throws {
         try await expectDrillToPass("redis-outage")
     }
 
-    @Test func everythingButClassicTokensGoesOnAndRedisGetsOnlyWhatIsFetchedAgain() async throws {
+    @Test func tokensOtherThanClassicAreRefreshedWithoutRedisAndRefetchedWhenItReturns() async throws {
         try await withCluster {
             $0.apps = [LabApp(stable, settings: "tickets: [jsapi]"), LabApp(office, .wecom), LabApp(classic, .classic)]
         } do: { cluster in
@@ -33,7 +33,7 @@ import WeChatSimulator
             try await eventually(follower.http, shows: #""ticket":"#, at: "/ticket?appid=\(stable)&type=jsapi")
             #expect(cluster.wechat.calls.count { $0.isRotating } == 1)
 
-            // Redis returns with the dead token, which nobody may serve again.
+            // Redis restarts with the revoked token, which no node may serve again.
             let returnedAt = cluster.wechat.now
             try await cluster.redis.start()
             try await eventually("Redis has a new version", every: .milliseconds(50)) {
@@ -50,7 +50,7 @@ import WeChatSimulator
 
     /// This takes 25 minutes.
     @Test(.enabled(if: isLongRun))
-    func tenLifetimesWithoutRedisThenWithoutTheLastLeader() async throws {
+    func tokensAreRenewedForTenLifetimesWithoutRedisAndAfterTheLastLeaderDies() async throws {
         let lifetime = Duration.seconds(120)
         try await withCluster {
             $0.apps = [LabApp(stable), LabApp(office, .wecom)]

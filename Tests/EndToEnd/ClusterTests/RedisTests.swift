@@ -4,35 +4,35 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Redis is set up badly, or somebody without the cluster secret writes to it.
+/// Tests a misconfigured Redis, and an attacker who can write to it but lacks the cluster secret.
 @Suite(.serialized) struct RedisTests {
-    @Test func forgedDoubtCostsOneRotationAMinute() async throws {
+    @Test func aForgedDoubtFlagCausesAtMostOneRotationPerMinute() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]
         } do: { cluster in
             await cluster.expectUnnoticed(rotations: 1) {
                 try await cluster.keepSending("HSET", cluster.redisKey("tok:\(classic)"), "doubt", "1")
-                try await eventually("the leader believes it once") { cluster.issuedTokens > 1 }
+                try await eventually("the leader rotates the token") { cluster.issuedTokens > 1 }
                 try await Task.sleep(for: .seconds(4))
             }
         }
     }
 
-    /// Each field of the record is forged in an app of its own, which is named after it.
-    @Test func tamperingDuringARotationLeavesNoNodeWithTheDeadToken() async throws {
+    /// Uses a separate app for each forged field, named after that field.
+    @Test func everyNodeGetsTheNewTokenDespiteTamperingDuringARotation() async throws {
         let forgeries = ["call": "12345", "version": "4000000000000000", "token": "forged", "window": "2592000000"]
         try await withCluster {
             $0.apps = forgeries.keys.map { field in LabApp("wx\(field)", .classic) }
             $0.overlap = .seconds(20)
         } do: { cluster in
-            let slowAnswer = SimulatedFault(.delay, endpoint: .token, times: forgeries.count, delayAfter: .seconds(1.5))
-            cluster.wechat.arm(slowAnswer)
+            let delay = SimulatedFault(.delay, endpoint: .token, times: forgeries.count, delayAfter: .seconds(1.5))
+            cluster.wechat.arm(delay)
 
             try await forgeries.concurrentMap { field, value in
                 let app = "wx\(field)"
                 let oldToken = cluster.wechat.token(of: app)
                 async let newToken = cluster.replaceToken(of: app)
-                try await eventually("the call is open") { cluster.wechat.token(of: app) != oldToken }
+                try await eventually("the call is in flight") { cluster.wechat.token(of: app) != oldToken }
 
                 try await cluster.redis.run("HSET", cluster.redisKey("tok:\(app)"), field, value)
                 return try await newToken
@@ -40,7 +40,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func forgedTextReachesNoAlarmPageOrLog() async throws {
+    @Test func forgedTextNeverAppearsInAlarmsResponsesOrLogs() async throws {
         // The script tries every kind of write on every key, and `pcall` ignores those that do not fit the key's type.
         let overwriteEverything = """
             local forgery = ARGV[1]
@@ -84,7 +84,7 @@ import WeChatSimulator
         (["maxmemory 4mb", "maxmemory-policy allkeys-lru"], "noeviction"),
         (["INFO", "CONFIG", "CLIENT"].map { "rename-command \($0) hidden-\($0)" }, "allow INFO"),
     ])
-    func awkwardSettingCostsNoReadAndIsExplained(settings: [String], advice: String) async throws {
+    func aProblematicRedisSettingIsLoggedAndNoReadFails(settings: [String], advice: String) async throws {
         let addLargeKey = "redis.call('SET', table.concat(redis.call('TIME')), string.rep('x', 2e4))"
         try await withCluster {
             $0.redisSettings = settings
@@ -97,7 +97,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func newPasswordCostsNoReadAndIsExplained() async throws {
+    @Test func aChangedRedisPasswordIsReportedAndNoReadFails() async throws {
         try await withCluster { cluster in
             await cluster.expectUnnoticed {
                 try await cluster.redis.run("CONFIG", "SET", "requirepass", "new")

@@ -73,9 +73,9 @@ import WeChatSimulator
             for number in 1...1000 {
                 let admin = cluster.admin(number % cluster.nodes.count)
                 let start = ContinuousClock.now
-                let answer = try await admin.send("PUT", "/admin/clients/c\(number)", json: #"{"apps":"all"}"#)
+                let response = try await admin.send("PUT", "/admin/clients/c\(number)", json: #"{"apps":"all"}"#)
                 delays.append(.now - start)
-                #expect(answer["pending"] == "[]")
+                #expect(response["pending"] == "[]")
             }
 
             let slowest = try #require(delays.suffix(100).max())
@@ -106,7 +106,7 @@ import WeChatSimulator
         }
     }
 
-    /// The apps are called wx1, wx2 and so on, and the nodes do not run yet.
+    /// Returns a plan with the apps wx1, wx2 and so on, which does not start the nodes.
     private func plan(apps count: Int) -> ClusterPlan {
         var plan = ClusterPlan()
         plan.apps = (1...count).map { LabApp("wx\($0)") }
@@ -114,7 +114,7 @@ import WeChatSimulator
         return plan
     }
 
-    /// The time from WeChat's answer until a caller has read the token from every follower, including two round trips.
+    /// Measures the time from WeChat's response until every follower serves the token, including two round trips.
     private func measurePropagation(
         of app: String,
         from leader: LabNode,
@@ -130,7 +130,7 @@ import WeChatSimulator
         return cluster.wechat.now - (call.end ?? call.start)
     }
 
-    /// Runs wrk on one thread, and expects that no read is refused.
+    /// Runs wrk on one thread, and expects every read to succeed.
     private func wrk(_ arguments: [String], key: String) async throws {
         let options = ["-t1", "-H", "Authorization: Bearer \(key)"]
         let summary = try await ProcessResult(running: "wrk", options + arguments).checked()

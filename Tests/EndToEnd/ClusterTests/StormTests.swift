@@ -3,7 +3,7 @@ import Testing
 
 /// Runs alone, as the group `storm` of run-tests.sh.
 @Suite struct StormTests {
-    @Test func everyPromiseHoldsInAOneMinuteStorm() async throws {
+    @Test func everyGuaranteeHoldsInAOneMinuteStorm() async throws {
         let arguments = ["drill", "storm", "--seed", "1", "--duration", "1m", "--long-timeouts"]
         let storm = try await ProcessResult(
             running: "wxkeeper-lab",
@@ -16,7 +16,7 @@ import Testing
         #expect(storm.ending == .exited(0), "\(storm.errors)")
     }
 
-    /// Passes `WXKEEPER_PROGRAM` on, since a child inherits no variables.
+    /// Forwards `WXKEEPER_PROGRAM`, because child processes do not inherit the environment.
     private var program: [String: String] {
         get throws { ["WXKEEPER_PROGRAM": try Program.find("wxkeeper")] }
     }
@@ -28,7 +28,7 @@ import Testing
         #expect(rounds(seed: 1) != rounds(seed: 2))
     }
 
-    @Test func everyRoundSparesANodeAndGivesTheBalancerTimeBetweenTheOthers() {
+    @Test func everyRoundLeavesOneNodeRunningAndSpacesOutNodeFaults() {
         for round in rounds(seed: 1, count: 1000) {
             let faults = round.filter { step in
                 guard case .node(_, let action) = step.action else { return false }

@@ -5,11 +5,11 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// One app with one subscriber that has a URL, and the client `worker`, which fetches.
+/// A cluster with one app, the push subscriber `program` and the pull subscriber `worker`.
 struct Stage {
     static let workerKey = "the-key-of-the-worker"
     static let workerClient = "{ id: worker, key: { value: \(workerKey) }, apps: all, can: [listen] }"
-    /// What `wxkeeper listen` signs and encrypts with.
+    /// The keys that `wxkeeper listen` uses to sign and encrypt.
     static let laptopKeys = SimulatedKeys(receiver: stable)
 
     let cluster: Cluster
@@ -48,15 +48,15 @@ struct Stage {
     func push(
         _ message: String,
         at node: Int = 0,
-        _ manner: SimulatedPusher.Manner = .init()
+        _ options: SimulatedPusher.Manner = .init()
     ) async throws -> SimulatedPusher.Answer {
         try await SimulatedPusher(url: "\(cluster.nodes[node].http.url)/callback/\(stable)", keys: keys).push(
             message,
-            manner
+            options
         )
     }
 
-    /// Expects each push to be refused; they are enough for an alarm.
+    /// Sends enough invalid pushes to raise an alarm, and expects each to be rejected.
     func pushWithEveryFlaw() async throws {
         for flaw in SimulatedPusher.Flaw.allCases {
             #expect(try await push(hello, .init { $0.flaw = flaw }) == .status(403), "\(flaw)")
@@ -84,12 +84,12 @@ private let hello = SimulatedPusher.text("confidential")
     @Test(arguments: [
         hello, #"{"ToUserName":"gh_1","MsgType":"text","Content":"\u4f60", "MsgId":24567890123456789012}"#,
     ])
-    func theBytesArriveUnchangedAndTheReplyOpensAtWeChat(message: String) async throws {
+    func theMessageArrivesUnchangedAndWeChatCanDecryptTheReply(message: String) async throws {
         try await Stage.with("replies: true") { stage in
-            let answer = try await stage.push(message)
+            let response = try await stage.push(message)
 
             #expect(stage.program.messages == [message])
-            guard case .reply(let reply) = answer else { throw LabError("\(answer)") }
+            guard case .reply(let reply) = response else { throw LabError("\(response)") }
             #expect(reply.contains("echo: "))
             let fetched = try await stage.worker.get("/events")
             #expect(fetched.text.contains(try #require(stage.program.deliveries[0].eventID)))
@@ -100,7 +100,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func eventsKeepTheirOrderFromAnyNodeAndRepeatsAreDropped() async throws {
+    @Test func eventsStayInOrderAcrossNodesAndDuplicatesAreDropped() async throws {
         try await Stage.with("types: [text]", nodes: 3) { stage in
             let messages = (1...60).map { SimulatedPusher.text("\($0)") }
             try await stage.push(SimulatedPusher.event("subscribe"))
@@ -119,12 +119,12 @@ private let hello = SimulatedPusher.text("confidential")
             try? await Task.sleep(for: .seconds(7))
             return await SimulatedSubscriber.echo(message)
         } _: { stage in
-            // On a busy machine the half second that is left may not do. A node that waited would pass on the reply.
-            let manner = SimulatedPusher.Manner {
+            // A busy machine may miss WeChat's 5 s timeout. A node that waited for the bot would return its reply.
+            let options = SimulatedPusher.Manner {
                 $0.attempts = 1
                 $0.timeout = .seconds(30)
             }
-            #expect(try await stage.push(hello, manner) == .success)
+            #expect(try await stage.push(hello, options) == .success)
             try await eventually(stage.cluster.front, shows: "the reply arrived after WeChat's timeout")
 
             try await stage.waitForDeliveries(1)
@@ -133,7 +133,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func aSubscriberThatAloneRepliesSeesEveryAttemptAndNobodyAnswersForIt() async throws {
+    @Test func withRepliesOnlyTheSubscriberHandlesEveryRetryFromWeChat() async throws {
         let attempts = Mutex(0)
         try await Stage.with("replies: only") { message in
             let attempt = attempts.withLock { count in
@@ -150,7 +150,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func aPaymentThatTheReplierDeclinesIsPutToItAgainWhenWeChatRepeatsIt() async throws {
+    @Test func aDeclinedPaymentIsDeliveredAgainWhenWeChatRetriesIt() async throws {
         let payment = SimulatedPusher.event("xpay_goods_deliver_notify")
         let declined = "<xml><ErrCode>1</ErrCode></xml>"
         try await Stage.with("replies: true") { _ in
@@ -161,7 +161,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func aBotThatRepliesOnlyToARepeatedAttemptIsAnAlarmThatRecommendsOnly() async throws {
+    @Test func aReplyToARetryRaisesAnAlarmThatRecommendsRepliesOnly() async throws {
         let hasFailed = Atomic(false)
         try await Stage.with("replies: true") { message in
             hasFailed.exchange(true, ordering: .relaxed) ? await SimulatedSubscriber.echo(message) : .status(500)
@@ -172,7 +172,7 @@ private let hello = SimulatedPusher.text("confidential")
     }
 
     @Test(arguments: [false, true])
-    func aReplyThatWeChatCouldNotUseIsDroppedWithAnAlarm(isOversized: Bool) async throws {
+    func anInvalidReplyIsDroppedAndRaisesAnAlarm(isOversized: Bool) async throws {
         let body = isOversized ? "<xml>\(String(repeating: "x", count: 300_000))</xml>" : "<br>Warning"
         try await Stage.with("replies: true") { _ in
             .body(body)
@@ -184,7 +184,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func aRefusedEventHoldsUpNoOtherAndCanBeSeenAndDiscarded() async throws {
+    @Test func aRejectedEventDoesNotBlockOthersAndCanBeDiscarded() async throws {
         try await Stage.with { message in
             message == hello ? .status(302) : .success
         } _: { stage in
@@ -205,7 +205,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func theBacklogOfASubscriberThatIsRemovedCanStillBeSeenAndDiscarded() async throws {
+    @Test func theBacklogOfARemovedSubscriberIsListedAndCanBeDiscarded() async throws {
         try await Stage.with { stage in
             let node = stage.cluster.nodes[0]
             try await stage.push(hello)
@@ -222,7 +222,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func aNodeThatStopsBeforeRedisIsBackSaysWhatItStillHasAndDeliversItLater() async throws {
+    @Test func aNodeStoppedDuringARedisOutageLogsItsBacklogAndDeliversItLater() async throws {
         try await Stage.with { stage in
             let node = stage.cluster.nodes[0]
             await stage.cluster.redis.stop()
@@ -237,7 +237,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func aFetchThatFailedWhileRedisWasAwayLeavesNoAlarmBehind() async throws {
+    @Test func aPullThatFailsDuringARedisOutageLeavesNoStaleAlarm() async throws {
         try await Stage.with { stage in
             try await stage.push(hello)
             try await stage.waitForDeliveries(1)
@@ -249,7 +249,7 @@ private let hello = SimulatedPusher.text("confidential")
 
             try await stage.cluster.redis.start()
             try await eventually(stage.cluster.front, shows: #""level":"healthy""#)
-            // Another alarm shows that the node has looked for trouble since Redis came back.
+            // Raise another alarm to prove that the node has reevaluated its alarms since Redis came back.
             try await stage.pushWithEveryFlaw()
             try await eventually(stage.cluster.front, shows: "pushes-rejected")
             try await eventually("there is no alarm about the inbox", within: .seconds(30)) {
@@ -258,10 +258,10 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func aFetchWaitsForTheFirstEventWhichComesAgainUntilItIsAcknowledged() async throws {
+    @Test func aLongPollRedeliversAnEventUntilItIsAcknowledged() async throws {
         try await Stage.with { stage in
             let front = stage.cluster.front
-            // A caller that has given up must not be handed the event.
+            // The event must not go to a caller that has disconnected.
             _ = try? await stage.worker.get("/events?wait=30", timeout: .milliseconds(500))
             try await stage.push(hello)
             try await stage.waitForDeliveries(1)
@@ -279,7 +279,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func listenDoesNotRepeatAnEventThatItsProgramIsStillWorkingOn() async throws {
+    @Test func listenDoesNotResendAnEventThatIsStillInFlight() async throws {
         let arrivals = Mutex<[String]>([])
         let hangsOnHello: SimulatedSubscriber.Behavior = { message in
             arrivals.withLock { $0.append(message) }
@@ -293,7 +293,7 @@ private let hello = SimulatedPusher.text("confidential")
 
                 try await stage.push(hello)
                 try await eventually("the event arrives") { arrivals.withLock { $0 } == [hello] }
-                // This ends the claim, as a minute would.
+                // Release the claim, which would otherwise take a minute to expire.
                 try await front.post("/operate/events/retry", ["subscriber": "worker"])
 
                 try await eventually(front, shows: #""backlog":1,"client":"worker""#, at: "/inbox")
@@ -309,7 +309,7 @@ private let hello = SimulatedPusher.text("confidential")
         let isHanging = Atomic(true)
         let hangs: SimulatedSubscriber.Behavior = { _ in
             arrivalCount.add(1, ordering: .relaxed)
-            try? await eventually("the program goes on") { !isHanging.load(ordering: .relaxed) }
+            try? await eventually("the test unblocks the program") { !isHanging.load(ordering: .relaxed) }
             return .success
         }
         try await Stage.with { stage in
@@ -320,7 +320,7 @@ private let hello = SimulatedPusher.text("confidential")
                 try await stage.listen(for: laptop)
 
                 try await eventually("sixteen events arrive") { arrivalCount.load(ordering: .relaxed) >= 16 }
-                // There is nothing to wait for, so give a seventeenth time to arrive.
+                // There is no event to wait for, so allow some time for a 17th request to arrive.
                 try await Task.sleep(for: .milliseconds(500))
                 #expect(arrivalCount.load(ordering: .relaxed) == 16)
 
@@ -343,7 +343,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func everyFlawIsRefusedAndTheyBecomeAnAlarmUntilAGenuinePushComes() async throws {
+    @Test func invalidPushesAreRejectedAndRaiseAnAlarmUntilAValidOneArrives() async throws {
         try await Stage.with { stage in
             try await stage.pushWithEveryFlaw()
             try await eventually(stage.cluster.front, shows: "pushes-rejected")
@@ -353,7 +353,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func inPlainModeACapturedSignatureCarriesNoOtherMessage() async throws {
+    @Test func aPlainModeSignatureCannotBeReusedForAnotherMessage() async throws {
         try await Stage.with(nodes: 2, isPlain: true) { stage in
             let time = try await ProcessResult(running: "date", ["+%s"]).checked().trimmed
             let signature = Crypto.sha1([stage.keys.token, time, "1"].sorted().joined().utf8).hex
@@ -363,7 +363,7 @@ private let hello = SimulatedPusher.text("confidential")
             #expect(try await stage.cluster.nodes[1].http.send("POST", target, json: hello).status == 200)
             #expect(try await stage.cluster.nodes[1].http.send("POST", target, json: "<xml/>").status == 403)
 
-            // The console has been switched to safe mode.
+            // Simulate an account that was switched to safe mode on WeChat's side.
             var keys = SimulatedKeys(receiver: stable)
             keys.token = stage.keys.token
             let pusher = SimulatedPusher(url: "\(stage.cluster.front.url)/callback/\(stable)", keys: keys)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-// Suites run side by side, and the tests of each in turn, which bounds the number of clusters at once.
+// Suites run in parallel but are serialized internally, which limits the number of concurrent clusters.
 
 /// The id of the app that every cluster has by default.
 let stable = "wxstable"
@@ -16,7 +16,7 @@ let office = "office"
 /// This is generous enough for a busy machine. `wxkeeper-lab drill` checks the five seconds that we promise.
 let maxDeadTime = Duration.seconds(30)
 
-/// Runs `body` with a cluster that logs all it can, and expects neither overlapping calls nor a secret in any log.
+/// Runs `body` with a cluster that logs at trace level, and expects no overlapping calls and no secrets in the logs.
 func withCluster(
     _ change: (inout ClusterPlan) -> Void = { _ in },
     sourceLocation: SourceLocation = #_sourceLocation,
@@ -38,9 +38,9 @@ func withCluster(
     }
 }
 
-/// Runs a drill and expects every promise to hold but the time to a new leader, which depends on the machine.
+/// Runs a drill and checks every guarantee except the failover time, which depends on the machine.
 ///
-/// `wxkeeper-lab drill` judges that time too.
+/// `wxkeeper-lab drill` checks the failover time too.
 func expectDrillToPass(_ name: String, hasTLS: Bool = false) async throws {
     let drill = try #require(Drill.all.first { $0.name == name })
     var options = Drill.Options()
@@ -52,7 +52,7 @@ func expectDrillToPass(_ name: String, hasTLS: Bool = false) async throws {
     #expect(recording.violations(neededRotations: drill.neededRotations, maxDeadTime: maxDeadTime) == [])
 }
 
-/// Waits until a GET of `target` returns something that contains `text`.
+/// Polls `target` until the response contains `text`.
 func eventually(_ client: LabClient, shows text: String, at target: String = "/status") async throws {
     var body = ""
     try await eventually("\(target) shows \(text): \(body)", every: .milliseconds(250)) {
@@ -62,10 +62,10 @@ func eventually(_ client: LabClient, shows text: String, at target: String = "/s
 }
 
 extension Cluster {
-    /// How often a node has become the leader.
+    /// The number of times that any node has become the leader.
     var terms: Int { nodes.map(\.log).joined().ranges(of: "acquired the lease").count }
 
-    /// The text of the alarms that have arrived since ``collectAlarms()``, each as often as it arrived.
+    /// The text of all alarms received since ``collectAlarms()``, including duplicates.
     var alarms: String {
         wechat.messages.map { text, count in String(repeating: text, count: count) }.joined()
     }
@@ -100,14 +100,14 @@ extension Cluster {
         }
     }
 
-    /// Waits until a GET of `target` returns something that contains `text` at every node.
+    /// Polls `target` on every node until the response contains `text`.
     func waitUntilAllNodesShow(_ text: String, at target: String = "/status") async throws {
         for node in nodes {
             try await eventually(node.http, shows: text, at: target)
         }
     }
 
-    /// Expects that readers notice nothing of `body`, and that it costs at most that many rotations.
+    /// Expects that `body` does not affect reads and causes at most `rotations` rotations.
     func expectUnnoticed(
         rotations: Int = 0,
         sourceLocation: SourceLocation = #_sourceLocation,
@@ -118,7 +118,7 @@ extension Cluster {
         #expect(violations == [], sourceLocation: sourceLocation)
     }
 
-    /// Edits every node's configuration, and has those that run reload it.
+    /// Edits every node's configuration and reloads the running nodes.
     func reload(replacing old: String, with new: String) throws {
         for node in nodes {
             try node.reload(replacing: old, with: new)
@@ -130,7 +130,9 @@ extension Cluster {
         try await sandbox.start("redis-cli", ["-p", "\(redis.port)", "-r", "-1", "-i", "0.02"] + command)
     }
 
-    /// Has the nodes, which must not run yet, post their alarms to the simulator as messages of another app.
+    /// Points the alarm webhook at the simulator, which records alarms as messages of another app.
+    ///
+    /// Call this before starting the nodes.
     func collectAlarms() throws {
         wechat.put(SimulatedApp(id: "robot", secret: "unused"))
         wechat.rotateExternally("robot")
@@ -143,7 +145,7 @@ extension Cluster {
 }
 
 extension LabNode {
-    /// Edits the configuration and, if the node runs, sends SIGHUP.
+    /// Edits the configuration, and sends SIGHUP if the node is running.
     func reload(replacing old: String, with new: String) throws {
         try configure(replacing: old, with: new)
         send(.hangUp)

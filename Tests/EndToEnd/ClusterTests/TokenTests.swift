@@ -4,24 +4,24 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// The life of tokens, tickets and their published copies in a cluster.
+/// Tests the lifecycle of tokens, tickets and their mirrors in a cluster.
 @Suite(.serialized) struct TokenTests {
-    @Test func reportsAtAllNodesReplaceADeadTokenOnceAndALiveOneNever() async throws {
+    @Test func concurrentReportsReplaceARevokedTokenOnceAndKeepAValidOne() async throws {
         try await withCluster { cluster in
             let token = try await cluster.token(of: stable)
-            try await eventually("all keep the live token", every: .milliseconds(500)) {
+            try await eventually("all nodes return the same token", every: .milliseconds(500)) {
                 try await reportEverywhere(token, in: cluster) == [token]
             }
 
             cluster.wechat.revoke(stable)
-            try await eventually("all get the new token", every: .milliseconds(500)) {
+            try await eventually("all nodes return the new token", every: .milliseconds(500)) {
                 try await reportEverywhere(token, in: cluster).allSatisfy(cluster.wechat.isAlive)
             }
             #expect(cluster.issuedTokens == 2)
         }
     }
 
-    @Test func earlyDeathOfEveryTokenTypeIsRepairedWithOneAlarm() async throws {
+    @Test func aRevokedTokenOfAnyTypeIsReplacedAndRaisesOneAlarm() async throws {
         try await withCluster {
             $0.apps = [LabApp(stable), LabApp(classic, .classic), LabApp(office, .wecom)]
             $0.watch = .seconds(2)
@@ -49,7 +49,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func twoClustersByAccidentAreNoticed() async throws {
+    @Test func anAccidentalSecondClusterIsDetected() async throws {
         var plan = ClusterPlan()
         plan.apps = [LabApp(classic, .classic)]
         plan.nodes = 2
@@ -69,7 +69,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func ticketsMirrorsAndHistoryOutliveTheLeader() async throws {
+    @Test func ticketsMirrorsAndHistorySurviveAFailover() async throws {
         try await withCluster {
             $0.apps = [LabApp(stable, settings: "tickets: [jsapi], publish: [seed]")]
         } do: { cluster in
@@ -105,32 +105,32 @@ import WeChatSimulator
         }
     }
 
-    @Test func neitherRedisNorPagesNorLogsHoldASecret() async throws {
+    @Test func noSecretAppearsInRedisResponsesOrLogs() async throws {
         try await withCluster { cluster in
             let token = try await cluster.token(of: stable)
             let errmsgWithSecret = "\(cluster.plan.apps[0].secret) is wrong"
             cluster.wechat.arm(SimulatedFault(.error(49999, message: errmsgWithSecret)))
 
-            var shown = ""
-            try await eventually("a forced refresh is refused: \(shown)", every: .milliseconds(500)) {
-                shown += try await cluster.follower().http.forceRefresh(stable).text
-                return shown.contains("49999")
+            var output = ""
+            try await eventually("a forced refresh fails: \(output)", every: .milliseconds(500)) {
+                output += try await cluster.follower().http.forceRefresh(stable).text
+                return output.contains("49999")
             }
-            shown += try await cluster.front.get("/cgi-bin/menu/get?access_token=\(token)").text
+            output += try await cluster.front.get("/cgi-bin/menu/get?access_token=\(token)").text
             for path in ["/", "/status", "/health", "/history", "/metrics"] {
-                shown += try await cluster.front.get(path).text
+                output += try await cluster.front.get(path).text
             }
             try await cluster.redis.run("SAVE")
-            shown += try readFile("\(cluster.sandbox.path)/\(cluster.redis.port).rdb")
+            output += try readFile("\(cluster.sandbox.path)/\(cluster.redis.port).rdb")
 
             // The planted line shows that the search would find a secret.
-            let leaks = try await cluster.linesWithSecrets(in: shown + "\nplanted \(token)")
+            let leaks = try await cluster.linesWithSecrets(in: output + "\nplanted \(token)")
             #expect(leaks == "planted \(token)\n")
         }
     }
 
     @Test(.enabled(if: isLongRun))
-    func pipelinedStatusRequestsDoNotCostTheLease() async throws {
+    func aFloodOfPipelinedStatusRequestsDoesNotCauseAFailover() async throws {
         let connections = 400
         let totalBytes = 2_900_000
         // The script sends its input over each connection, and prints the first status line that says 200.
@@ -170,9 +170,9 @@ import WeChatSimulator
         }
     }
 
-    /// Reports a token ten times at each node, all at once, and returns the tokens in the answers.
+    /// Reports a token ten times to each node concurrently, and returns the tokens in the responses.
     ///
-    /// An answer without a token counts as the empty string.
+    /// A response without a token yields an empty string.
     private func reportEverywhere(_ token: String, in cluster: Cluster) async throws -> Set<String> {
         let nodes = cluster.nodes
         let responses = try await (0..<10 * nodes.count).concurrentMap { number in

@@ -7,8 +7,7 @@ import WeChatSimulator
     private static let path = "/cgi-bin/message/custom/send"
     private static let greedyKey = "the-key-of-the-greedy-client"
 
-    @Test func `a quota that is used up shows at every node with who used it, and reaches the chat once`() async throws
-    {
+    @Test func `every node shows who exhausted a quota, and the alarm is sent once`() async throws {
         try await withTrafficCluster { cluster in
             let leader = try await cluster.leader()
             let follower = try await cluster.follower()
@@ -19,15 +18,15 @@ import WeChatSimulator
 
             try await cluster.waitUntilAllNodesShow("most calls came from greedy (5), caller (7, of which 7 failed)")
             try await cluster.waitUntilAllNodesShow(#""node":"\#(follower.name)""#, at: "/calls?search=\(rid)")
-            try await eventually("the chat hears of it") { cluster.alarms.contains(Self.path) }
+            try await eventually("the webhook receives the alarm") { cluster.alarms.contains(Self.path) }
             for node in cluster.nodes {
                 #expect(node.log.contains("quota-exceeded") == (node === leader))
             }
 
-            let everything =
+            let dumpAllKeys =
                 "local all = '' for _, key in ipairs(redis.call('KEYS', '*')) do "
                 + "all = all .. key .. redis.call('DUMP', key) end return (all:gsub('[^%w/-]', ''))"
-            let stored = try await cluster.redis.run("EVAL", everything, "0")
+            let stored = try await cluster.redis.run("EVAL", dumpAllKeys, "0")
             #expect(stored.contains("usage"))
             #expect(!["greedy", "caller", "cgi-bin", rid].contains(where: stored.contains))
 
@@ -37,7 +36,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `the totals are exact although nodes stop right after their calls`() async throws {
+    @Test func `totals stay exact when nodes stop immediately after a call`() async throws {
         try await withTrafficCluster { cluster in
             for node in cluster.nodes + cluster.nodes {
                 try await send(3, to: node, key: Self.greedyKey)
@@ -80,15 +79,15 @@ import WeChatSimulator
         cluster.wechat.arm(SimulatedFault(.error(45009), app: stable, endpoint: .message))
     }
 
-    /// Sends messages, and returns the last answer.
+    /// Sends `count` messages and returns the last response.
     @discardableResult
     private func send(_ count: Int, to node: LabNode, key: String) async throws -> String {
         var client = node.http
         client.key = key
-        var answer = ""
+        var response = ""
         for _ in 0..<count {
-            answer = try await client.post(Self.path, ["touser": "u", "msgtype": "text"]).text
+            response = try await client.post(Self.path, ["touser": "u", "msgtype": "text"]).text
         }
-        return answer
+        return response
     }
 }

@@ -3,7 +3,7 @@ import Testing
 import WeChatSimulator
 
 @Suite(.serialized) struct AdminCommandTests {
-    @Test func theOneLineStartHasAnAdminKeyApartFromThePrograms() async throws {
+    @Test func startingWithoutAFileGeneratesSeparateAdminAndClientKeys() async throws {
         try await Machine.with { machine in
             let start = "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) WXKEEPER_LISTEN=\(machine.address)"
             let node = try await machine.serve("\(start) wxkeeper serve")
@@ -20,7 +20,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func subscribersComeAndGoAndTheOthersKeepTheirKeys() async throws {
+    @Test func addingAndRemovingASubscriberPreservesTheKeysOfTheOthers() async throws {
         let keys = SimulatedKeys(token: "theProgramsToken", aesKey: nil, receiver: "wxnew")
         try await SimulatedSubscriber.run(keys: keys, behavior: SimulatedSubscriber.echo) { program in
             try await Machine.with { machine in
@@ -46,7 +46,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aClientIsChangedRotatedAndRevoked() async throws {
+    @Test func aClientCanBeUpdatedRotatedAndRevoked() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
@@ -65,7 +65,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func anAppTakesItsSecretFromStandardInput() async throws {
+    @Test func theAppSecretIsReadFromStandardInput() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
@@ -80,7 +80,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aReloadCannotTakeANameThatWasAddedAtRunTime() async throws {
+    @Test func reloadRejectsANameThatWasAlreadyAddedAtRunTime() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
@@ -94,7 +94,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aCopyThatDoesNotOpenStopsTheStart() async throws {
+    @Test func aCorruptRegistryFilePreventsStartup() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let node = try await machine.serve()

@@ -5,7 +5,7 @@ import WeChatSimulator
 @Suite(.serialized) struct CheckTests {
     private let liveCheck = "wxkeeper check --live --config a.yaml"
 
-    @Test(arguments: ["check", "serve"]) func mistakesAreReportedWithTheirLines(command: String) async throws {
+    @Test(arguments: ["check", "serve"]) func errorsIncludeLineNumbers(command: String) async throws {
         try await Machine.with { machine in
             try machine.configure(app: "api: new", "clinets: []")
 
@@ -17,7 +17,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func mistakesAreReportedInTheLanguageOfTheLocale() async throws {
+    @Test func errorsAreLocalized() async throws {
         try await Machine.with { machine in
             try machine.configure("clients：[]")
 
@@ -27,15 +27,15 @@ import WeChatSimulator
         }
     }
 
-    @Test func liveNamesEachAppThatWeChatRefuses() async throws {
+    @Test func liveCheckListsEachAppThatWeChatRejects() async throws {
         try await Machine.with { machine in
             machine.wechat.put(SimulatedApp(id: appid, secret: "another-secret"))
             machine.wechat.put(SimulatedApp(id: "wxlisted", secret: appSecret, allowList: ["192.0.2.1"]))
-            let furtherApps = """
+            let extraApps = """
                   - { appid: wxunknown, secret: { value: \(appSecret) } }
                   - { appid: wxlisted, secret: { value: \(appSecret) } }
                 """
-            try machine.configure(furtherApps)
+            try machine.configure(extraApps)
 
             let result = try await machine.run(liveCheck)
 
@@ -47,7 +47,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func liveChecksWeChatAlthoughWeComIsUnreachable() async throws {
+    @Test func liveCheckTestsWeChatEvenIfWeComIsUnreachable() async throws {
         try await Machine.with { machine in
             let yaml = """
                 wechat: { wecom-url: 'http://127.0.0.1:1' }
@@ -64,7 +64,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func liveFindsWrongAddresses() async throws {
+    @Test func liveCheckDetectsWrongAddresses() async throws {
         try await Machine.with { machine in
             try machine.configure()
 
@@ -84,16 +84,16 @@ import WeChatSimulator
 
     // MARK: Redis
 
-    private static let neededCommands = [
+    private static let requiredCommands = [
         "TIME", "ZREM", "ZREMRANGEBYSCORE", "LSET", "UNLINK", "EVAL", "EVALSHA", "SET",
     ]
 
-    @Test(arguments: neededCommands) func liveNamesACommandThatRedisHasRenamed(command: String) async throws {
+    @Test(arguments: requiredCommands) func liveCheckReportsARenamedRedisCommand(command: String) async throws {
         let arguments = ["--rename-command", command, "HIDDEN"]
         try await expectFailure(naming: command, redisArguments: arguments, reply: /said: ERR [Uu]nknown/)
     }
 
-    @Test(arguments: neededCommands) func liveNamesACommandThatRedisDenies(command: String) async throws {
+    @Test(arguments: requiredCommands) func liveCheckReportsADeniedRedisCommand(command: String) async throws {
         let arguments = ["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-\(command)"]
         try await expectFailure(naming: command, redisArguments: arguments, reply: /said: (?:NOPERM|ERR)/)
     }
@@ -119,7 +119,7 @@ import WeChatSimulator
         ("ERR bad lua script for redis cluster", "single server or Sentinel"),
         ("ERR 4711: ask the vendor", "must allow Lua scripts"),
     ])
-    func liveShowsWhatAManagedRedisSays(reply: String, advice: String) async throws {
+    func liveCheckShowsTheErrorFromAManagedRedis(reply: String, advice: String) async throws {
         try await Machine.with { machine in
             let port = try machine.sandbox.port()
             let script = """
@@ -142,7 +142,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func liveNeverShowsAPasswordThatRedisQuotes() async throws {
+    @Test func liveCheckRedactsAPasswordThatRedisEchoes() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(["--rename-command", "AUTH", "HIDDEN"], in: machine.sandbox)
             try machine.configure(clusterSection(redis).replacing("redis://", with: "redis://:hunter22@"))
@@ -154,7 +154,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func liveLeavesARunningClusterAloneAndNoticesAnotherSecret() async throws {
+    @Test func liveCheckDetectsAWrongSecretWithoutAffectingARunningCluster() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)
             try machine.configure(app: "api: classic", clusterSection(redis))

@@ -24,7 +24,7 @@ import WeChatSimulator
     }
 
     @Test(arguments: [("ww0123456789abcdef", ""), ("wx0f0f0f0f0f0f0f0f", "--kind wecom")])
-    func aCorpIDGivesAWeComApplicationThatWorks(corpid: String, option: String) async throws {
+    func aCorpIDCreatesAWorkingWeComApp(corpid: String, option: String) async throws {
         try await Machine.with { machine in
             machine.wechat.put(SimulatedApp(id: "hr", secret: appSecret, corporation: corpid))
             let options = "--appid \(corpid) \(option) --secret-file - --listen \(machine.address)"
@@ -35,7 +35,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aMiniProgramIsWrittenAsOne() async throws {
+    @Test func theKindOptionIsWrittenToTheConfiguration() async throws {
         try await Machine.with { machine in
             try await machine.run("\(initialize) a --kind mini-program").checked()
 
@@ -43,7 +43,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aCorpIDIsNeverTakenForAnotherKind() async throws {
+    @Test func aCorpIDIsRejectedForKindsOtherThanWeCom() async throws {
         try await Machine.with { machine in
             let variables = "WXKEEPER_APPID=ww0123456789abcdef WXKEEPER_APPSECRET=\(appSecret)"
 
@@ -55,13 +55,13 @@ import WeChatSimulator
         }
     }
 
-    @Test func aBadAnswerIsAskedForAgainAtOnce() async throws {
+    @Test func invalidInputRepeatsThePrompt() async throws {
         try await Machine.with { machine in
             let script = """
                 import os, pty
                 child, terminal = pty.fork()
                 if child == 0: os.execlp("wxkeeper", "wxkeeper", "init", "--id", "a", "--listen", "\(machine.address)")
-                # The last answer to each question is the good one.
+                # Only the last answer to each prompt is valid.
                 questions = [
                     ("AppID", "wx.1", "wx1"),
                     ("Kind", "game", "mini-program"),
@@ -81,7 +81,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aJoiningNodeCannotNameAnotherCluster() async throws {
+    @Test func joinCannotBeCombinedWithTheClusterOption() async throws {
         try await Machine.with { machine in
             let result = try await machine.run("wxkeeper init b --join a --cluster other")
 
@@ -90,7 +90,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aJoiningNodeGetsOnlyTheFilesThatAreNamed() async throws {
+    @Test func joinCopiesOnlyTheFilesThatTheConfigurationReferences() async throws {
         try await withFirstNode { machine in
             let files = try await machine.run("cd b && find . -type f | sort").output
 
@@ -109,7 +109,7 @@ import WeChatSimulator
         }
     }
 
-    /// Joins `b` to a node `a` whose file was written by hand, and whose folder also has keys that it does not use.
+    /// Joins node `b` to node `a`, which has a handwritten configuration and unused keys in its folder.
     private func withFirstNode(_ body: (Machine) async throws -> Void) async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)
@@ -149,7 +149,7 @@ import WeChatSimulator
             try await machine.run("wxkeeper init b --join a --id b --listen 127.0.0.1:\(port)").checked()
             #expect(try await machine.run("ls b").output == "appsecret\ncluster-secret\nwxkeeper.yaml\n")
 
-            // The leader refuses until it has seen the other node.
+            // The leader does not step down until it has seen the other node.
             try await machine.serve("wxkeeper serve --config b/wxkeeper.yaml", on: port)
             try await machine.waitUntil("wxkeeper step-down --key-file a/admin.key", prints: "took over")
         }

@@ -4,7 +4,7 @@ import Testing
 @Suite(.serialized) struct ReloadTests {
     private let reload = "wxkeeper reload --config a.yaml"
 
-    @Test func reloadHasTakenEffectWhenItReturnsAndNamesWhatHasNot() async throws {
+    @Test func reloadAppliesChangesBeforeItReturnsAndListsThoseThatNeedARestart() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
@@ -25,7 +25,7 @@ import Testing
         ("rm a.yaml", ["No such file"]),
         ("echo 'alarms：{}' >>a.yaml; export LANG=zh_CN.UTF-8", ["全角", "继续使用原配置"]),
     ])
-    func aBrokenFileGetsTheNodesOwnVerdictAndChangesNothing(damage: String, phrases: [String]) async throws {
+    func anInvalidFilePrintsTheNodesErrorsAndChangesNothing(damage: String, phrases: [String]) async throws {
         try await Machine.with { machine in
             try machine.configure(clientSection)
             try await machine.serve()
@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func theCallerNeedsNoneOfTheNodesVariables() async throws {
+    @Test func reloadDoesNotNeedTheNodesEnvironment() async throws {
         try await Machine.with { machine in
             try machine.configure("clients: [{ id: ops, key: { env: OPS }, apps: all }]")
             try await machine.serve("OPS=\(clientKey) wxkeeper serve --config a.yaml")
@@ -49,7 +49,7 @@ import Testing
         }
     }
 
-    @Test func onlyTheNodeOfThisFileIsFoundHoweverThePathIsSpelled() async throws {
+    @Test func reloadFindsTheNodeByAnyPathToItsConfigurationFile() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.run("mkdir 1 2 && cp -p a.yaml 1 && cp -p a.yaml 2 && ln -s 1 now").checked()
@@ -78,7 +78,7 @@ import Testing
         }
     }
 
-    @Test func theSocketIsPrivateAndACrashDoesNotLeaveItUnusable() async throws {
+    @Test func theSocketIsPrivateAndStillWorksAfterACrash() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.run("sed -i 's/id: a,/id: a, state: here,/' a.yaml").checked()

@@ -19,7 +19,7 @@ import WeChatSimulator
         }
     }
 
-    @Test(arguments: ["status", "history"]) func theTablesNameTheApp(command: String) async throws {
+    @Test(arguments: ["status", "history"]) func tablesShowTheAppName(command: String) async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
@@ -30,7 +30,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func refreshReplacesTheTokenUnlessItOnlyReportsAnOlderOne() async throws {
+    @Test func refreshReplacesTheTokenUnlessTheReportedTokenIsOutdated() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
@@ -39,14 +39,14 @@ import WeChatSimulator
             try await machine.run("echo an-older-token | wxkeeper refresh \(appid) --stale -").checked()
             #expect(machine.wechat.token(of: appid) == token)
 
-            try await eventually("the forced refresh is carried out", every: .milliseconds(500)) {
+            try await eventually("the forced refresh succeeds", every: .milliseconds(500)) {
                 try await machine.run("wxkeeper refresh \(appid)").output.contains(/new(er)? token/)
             }
             #expect(machine.wechat.token(of: appid) != token)
         }
     }
 
-    @Test func refreshSaysSoWhenWeComReturnsTheSameToken() async throws {
+    @Test func refreshReportsThatWeComReturnedTheSameToken() async throws {
         try await Machine.with { machine in
             machine.wechat.put(SimulatedApp(id: appid, secret: appSecret, corporation: "ww1"))
             try machine.configure(app: "kind: wecom, corpid: ww1")
@@ -58,7 +58,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func statusBeginsWithTheProblemInTheLanguageOfTheLocale() async throws {
+    @Test func statusStartsWithALocalizedDescriptionOfTheProblem() async throws {
         try await Machine.with { machine in
             machine.wechat.put(SimulatedApp(id: appid, secret: "another-secret"))
             try machine.configure()
@@ -93,7 +93,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func statusShowsAReloadEvenWhileRedisIsAway() async throws {
+    @Test func statusShowsAReloadWhileRedisIsUnavailable() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)
             try machine.configure(clusterSection(redis) + observerSection)
@@ -108,7 +108,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func statusCallsNoNodeAFollowerWhileRedisIsAway() async throws {
+    @Test func statusShowsTheRoleAsUnknownWhileRedisIsUnavailable() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)
             try machine.configure(clusterSection(redis) + observerSection)

@@ -4,9 +4,9 @@ import Testing
 import WeChatSimulator
 
 @Suite(.serialized) struct ServeTests {
-    // MARK: Starting
+    // MARK: Startup
 
-    @Test func oneLineGivesATokenAndTheSameOneAfterKill9() async throws {
+    @Test func aNodeConfiguredByEnvironmentServesATokenAndKeepsItAfterACrash() async throws {
         try await Machine.with { machine in
             let command = """
                 WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) WXKEEPER_API=classic \
@@ -42,9 +42,9 @@ import WeChatSimulator
         }
     }
 
-    @Test func aNodeWhosePortIsTakenDuringItsStartFailsWithoutDraining() async throws {
+    @Test func aNodeExitsWithoutDrainingIfItsPortIsTakenDuringStartup() async throws {
         try await Machine.with { machine in
-            // This Redis never answers, and takes the node's port as soon as the node connects to it.
+            // This fake Redis never responds, and binds the node's port as soon as the node connects.
             let redisPort = try machine.sandbox.port()
             let script = """
                 import socket, time
@@ -64,7 +64,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aNodeThatCannotConnectToWeChatSaysSoAndStillStops() async throws {
+    @Test func aNodeThatCannotReachWeChatLogsTheErrorAndShutsDownCleanly() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let node = try await machine.start(
@@ -78,9 +78,9 @@ import WeChatSimulator
         }
     }
 
-    @Test func aSandboxThatRefusesClone3GetsOneSentence() async throws {
+    @Test func aSandboxThatBlocksClone3CausesAOneLineError() async throws {
         try await Machine.with { machine in
-            // Where clone3 is missing, glibc falls back to clone, so the filter refuses both.
+            // glibc falls back to clone if clone3 is unavailable, so the filter blocks both.
             try await machine.compileEarly(
                 """
                 struct sock_filter rules[] = {
@@ -102,7 +102,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func theNodeRaisesItsDescriptorLimitAndForbidsCoreDumps() async throws {
+    @Test func theNodeRaisesItsFileDescriptorLimitAndDisablesCoreDumps() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let node = try await machine.serve("prlimit --nofile=256:1024 wxkeeper serve --config a.yaml")
@@ -142,9 +142,9 @@ import WeChatSimulator
         }
     }
 
-    /// The guide moves the node's own secret, so that all nodes know it; with a new one, only this node knows the old.
+    /// The guide reuses the node's secret for the cluster; otherwise only this node can verify old passes.
     @Test(arguments: ["mv state/secret cluster-secret", "openssl rand -hex 32 > cluster-secret"])
-    func aPassStillWorksAfterAddingACluster(makingTheSecret: String) async throws {
+    func aPassStillWorksAfterAddingACluster(secretCommand: String) async throws {
         try await Machine.with { machine in
             let serve = "WXKEEPER_STATE=state wxkeeper serve --config a.yaml"
             let api = "http://\(machine.address)/cgi-bin"
@@ -156,7 +156,7 @@ import WeChatSimulator
             let pass = try #require(reply.firstMatch(of: /wxp_\w+/)).output
             await singleNode.kill()
 
-            try await machine.run("umask 077 && \(makingTheSecret)").checked()
+            try await machine.run("umask 077 && \(secretCommand)").checked()
             let redis = try await RedisServer(in: machine.sandbox)
             let cluster = "cluster: { name: prod, redis: '\(redis.url)', secret: { file: cluster-secret } }"
             try machine.configure(client + cluster)
@@ -167,9 +167,9 @@ import WeChatSimulator
         }
     }
 
-    // MARK: The log
+    // MARK: Logging
 
-    @Test(arguments: ["text", "json"]) func logTimesCarryDateAndZone(format: String) async throws {
+    @Test(arguments: ["text", "json"]) func logTimestampsIncludeDateAndTimeZone(format: String) async throws {
         try await Machine.with { machine in
             try machine.configure(clientSection)
             let node = try await machine.serve("TZ=CST-8 wxkeeper serve --config a.yaml --log-format \(format)")
@@ -195,7 +195,7 @@ import WeChatSimulator
         return try JSONDecoder().decode(Entry.self, from: Data(line.utf8)).time
     }
 
-    @Test func aLogThatNobodyReadsStopsNeitherServingNorExiting() async throws {
+    @Test func aBlockedLogPipeDoesNotBlockRequestsOrShutdown() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let script = """
@@ -213,7 +213,7 @@ import WeChatSimulator
 
     // MARK: systemd
 
-    @Test func systemdHearsOfReadinessLivenessAndStopping() async throws {
+    @Test func theNodeSendsReadyWatchdogAndStoppingNotifications() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let script = """
@@ -241,7 +241,7 @@ import WeChatSimulator
             let redis = try await RedisServer(in: machine.sandbox)
             try machine.configure(clusterSection(redis))
             try await machine.serve().kill()
-            // A mistake in another section must not keep the command from working.
+            // The command must work despite an error in another section.
             try machine.configure(app: "api: mistaken", clusterSection(redis))
             let release = "wxkeeper release --config a.yaml"
 

@@ -2,18 +2,18 @@ import Glibc
 import TestSupport
 import Testing
 
-/// A node that runs as a user of its own, as it does under systemd.
+/// Tests a node that runs as a dedicated user, as it does under systemd.
 @Suite(.serialized, .enabled(if: getuid() == 0)) struct ServiceUserTests {
     private let asService = "setpriv --reuid 61001 --regid 61001 --clear-groups"
-    private let asStranger = "setpriv --reuid 61002 --regid 61002 --clear-groups"
+    private let asOtherUser = "setpriv --reuid 61002 --regid 61002 --clear-groups"
     private let reload = "./wxkeeper reload --config a.yaml"
     private let check = "./wxkeeper check --config a.yaml"
 
-    /// Gives the home folder to the service, with a secret in the file `key`.
+    /// Writes a secret to the file `key`, and makes the service user the owner of the home folder.
     private func prepare(_ machine: Machine) async throws {
         try machine.configure("clients: [{ id: ops, key: { file: key }, apps: all }]")
         try machine.sandbox.write(clientKey, to: "key")
-        // The build folder may be closed to other users.
+        // Other users may not have access to the build folder.
         try await machine.run("cp $(command -v wxkeeper) . && chown 61001 . a.yaml key && chmod 755 .").checked()
     }
 
@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test func theAdviceForAPublicSecretNamesItsOwnerFirst() async throws {
+    @Test func theAdviceForAWorldReadableSecretIsChownAndThenChmod() async throws {
         try await Machine.with { machine in
             try await prepare(machine)
 
@@ -60,12 +60,12 @@ import Testing
         }
     }
 
-    @Test func anotherUserCannotReloadEvenIfTheFoldersAreOpen() async throws {
+    @Test func anotherUserCannotReloadEvenIfTheFoldersAreWorldReadable() async throws {
         try await Machine.with { machine in
             let node = try await serve(machine)
             try await machine.run("chmod 644 a.yaml && find .local -type d -exec chmod 755 {} +").checked()
 
-            let result = try await machine.run("\(asStranger) \(reload)")
+            let result = try await machine.run("\(asOtherUser) \(reload)")
 
             #expect(result.ending == .exited(1))
             #expect(result.errors.contains("reload.sock: permission denied"))

@@ -19,7 +19,7 @@ import Testing
         }
     }
 
-    @Test(.enabled { await canUnshare() }) func sigtermBeforeMainEndsPID1() async throws {
+    @Test(.enabled { await canUnshare() }) func sigtermBeforeMainTerminatesPID1() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.compileEarly("if (getpid() != 1) _exit(2); kill(1, SIGTERM);")
@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    @Test func sigtermEndsAStartThatHangsOnAFile() async throws {
+    @Test func sigtermInterruptsAStartupThatIsBlockedOnAFile() async throws {
         try await Machine.with { machine in
             try await machine.holdPipe("a.yaml")
             let node = try await machine.start("wxkeeper serve --inspectable --config a.yaml")
@@ -64,7 +64,7 @@ import Testing
 
     // MARK: SIGHUP
 
-    @Test func sighupBeforeMainBecomesAReload() async throws {
+    @Test func sighupBeforeMainTriggersAReload() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.compileEarly("kill(getpid(), SIGHUP);")
@@ -75,7 +75,7 @@ import Testing
         }
     }
 
-    @Test func aReloadRejectsAMistakeAndNeverRevivesTheDefaultKey() async throws {
+    @Test func reloadRejectsAnInvalidFileAndNeverRestoresTheDefaultKey() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let node = try await machine.serve()
@@ -99,7 +99,7 @@ import Testing
         }
     }
 
-    @Test func aReloadCannotLockEverybodyOut() async throws {
+    @Test func reloadCannotRemoveAllClients() async throws {
         try await Machine.with { machine in
             try machine.configure(clientSection)
             let node = try await machine.serve()

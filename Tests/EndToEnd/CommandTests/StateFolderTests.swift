@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    @Test func `a node that returns under another id goes on with the same files`() async throws {
+    @Test func `a node that restarts with a different id reuses its files`() async throws {
         try await withClusterNode { machine, redis in
             let node = try await machine.serve("WXKEEPER_STATE=state \(serve)")
             try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper client add shop --apps all --can read").checked()

@@ -5,7 +5,7 @@ import WeChatSimulator
 @Suite(.serialized) struct TrafficCommandTests {
     private let clients = "clients: [{ id: ops, key: { value: \(clientKey) }, apps: all, can: [call, observe] }]\n"
 
-    @Test func `a single node shows its calls and usage after a restart, and logs them if asked`() async throws {
+    @Test func `a single node logs calls with --log-calls and keeps them across a restart`() async throws {
         try await Machine.with { machine in
             try machine.configure(clients)
             let node = try await machine.serve("wxkeeper serve --config a.yaml --log-calls")
@@ -26,7 +26,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `following prints each call once`() async throws {
+    @Test func `calls --follow prints each call once`() async throws {
         try await Machine.with { machine in
             try machine.configure(clients)
             try await machine.serve()

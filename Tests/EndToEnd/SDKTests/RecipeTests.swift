@@ -2,11 +2,11 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// What the guides tell users to copy.
+/// Tests the code samples in the guides.
 @Suite(.serialized, .needsSDKs)
 struct RecipeTests {
     @Test(arguments: ["wechatpy", "werobot"])
-    func aPythonHookRepeatsUploadsAndDownloads(library: String) async throws {
+    func thePythonHookRetriesUploadsAndDownloads(library: String) async throws {
         var plan = ClusterPlan()
         plan.nodes = 1
 

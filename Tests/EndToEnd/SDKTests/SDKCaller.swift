@@ -6,13 +6,13 @@ import WeChatSimulator
 /// It repeats its job until the file `$STOP` exists, never retries, and prints `ok RESULT` or `error REASON` per round.
 struct SDKCaller {
     enum Job: String {
-        /// Gets a token, tries it at WeChat, reports it if it is refused, and prints the one it ends up with.
+        /// Gets a token, uses it to call WeChat, reports it if it is rejected, and prints the final token.
         case tokens
         /// Sends "NAME 消息 ROUND" through the gateway.
         case messages
-        /// Logs "user" in to a Mini Program and to a web page, with a key for a secret, and prints the openid.
+        /// Logs "user" in to a Mini Program and a web page with a client key as the secret, and prints the openid.
         ///
-        /// That takes four calls, so a lone caller meets each of three nodes with each of them.
+        /// A round makes four calls, so with three nodes even a single caller sends every call to every node.
         case logins
 
         /// The pause between two rounds.
@@ -29,7 +29,7 @@ struct SDKCaller {
     enum Language {
         case python, php, java, go, node
 
-        /// The command that starts this language's client, given the folder of the compiled ones.
+        /// Returns the command that starts this language's client, where `buildFolder` holds the compiled clients.
         fileprivate func command(buildFolder: String) -> [String] {
             switch self {
             case .python: [SDKPaths.python, SDKPaths.programs + "/client.py"]
@@ -54,7 +54,7 @@ struct SDKCaller {
 
     var errors: [String] { rounds.filter { $0.hasPrefix("error ") } }
 
-    /// The errors other than a 502 or 504, with which a balancer says that the node is gone.
+    /// The errors other than 502 and 504, which a balancer returns when a node is down.
     var errorsNotFromBalancer: [String] {
         errors.filter { !$0.contains("HTTP 502") && !$0.contains("HTTP 504") }
     }
@@ -68,7 +68,7 @@ struct SDKCaller {
         return messages
     }
 
-    /// Throws if the program ends first.
+    /// Waits until `goal` rounds have finished, and throws if the program exits first.
     func waitForRound(_ goal: Int) async throws {
         let timeout = Duration.seconds(isLongRun ? 600 : 120)
         try await eventually("\(name) reaches round \(goal)", within: timeout, every: .milliseconds(200)) {
@@ -144,7 +144,7 @@ extension Cluster {
 }
 
 extension [SDKCaller] {
-    /// Waits until every caller has finished that many more rounds.
+    /// Waits until every caller has finished `count` more rounds.
     func advance(by count: Int) async throws {
         let goals = map { $0.rounds.count + count }
         for (caller, goal) in zip(self, goals) {

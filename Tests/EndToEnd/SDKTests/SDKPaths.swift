@@ -2,9 +2,9 @@ import FoundationEssentials
 import TestSupport
 import Testing
 
-/// Where the SDKs and the programs that use them are.
+/// The locations of the SDKs and the test programs.
 enum SDKPaths {
-    /// The folder that `deploy/scripts/install-sdks.sh` has filled, or the empty string if none was named.
+    /// The folder that `deploy/scripts/install-sdks.sh` installed into, or an empty string if it is not set.
     static let installation = ProcessInfo.processInfo.environment["WXKEEPER_SDKS"] ?? ""
     static let python = installation + "/bin/python3"
     static let programs = repositoryPath + "/Tests/EndToEnd/SDKTests/Programs"

@@ -5,7 +5,7 @@ import WeChatSimulator
 
 extension SDKTests {
     /// The checks are in `callbacks.py`.
-    @Test func whatWechatpySealsIsAcceptedAtTheCallbackURL() async throws {
+    @Test func theCallbackURLAcceptsPushesEncryptedByWechatpy() async throws {
         let token = "aToken"
         let aesKey = "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFG"
         let callback = "callback: { token: { value: \(token) }, aes-key: { value: \(aesKey) } }"
@@ -26,7 +26,7 @@ extension SDKTests {
     }
 
     /// The programs are in `subscribers.py`.
-    @Test func wechatpyAndWeRoBotReceiveUnderKeysOfTheirOwnAndTheirRepliesOpenAtWeChat() async throws {
+    @Test func wechatpyAndWeRoBotReceiveMessagesAndReplyWithTheirOwnKeys() async throws {
         try await Sandbox.with { sandbox in
             let port = try sandbox.port()
             let programKeys = SimulatedKeys(receiver: "")
@@ -57,10 +57,10 @@ extension SDKTests {
                     keys.receiver = isWeCom ? "ww1" : appid
                     let pusher = SimulatedPusher(url: "\(cluster.front.url)/callback/\(appid)", keys: keys)
 
-                    let answer = try await pusher.push(SimulatedPusher.text("你好"), .init { $0.isWeCom = isWeCom })
+                    let response = try await pusher.push(SimulatedPusher.text("你好"), .init { $0.isWeCom = isWeCom })
 
-                    guard case .reply(let reply) = answer else {
-                        throw LabError("\(appid): \(answer)\n\(programs.output)")
+                    guard case .reply(let reply) = response else {
+                        throw LabError("\(appid): \(response)\n\(programs.output)")
                     }
                     #expect(reply.callbackField("Content") == "\(sdk): 你好")
                 }

@@ -3,9 +3,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Other people's programs, unmodified, against real nodes behind the shipped HAProxy and nginx configurations.
+/// Runs unmodified third-party clients against real nodes behind the shipped HAProxy and nginx configurations.
 ///
-/// The tests in other files extend this suite, so that they run one after the other too.
+/// The tests in other files extend this suite so that they are serialized too.
 @Suite(.serialized, .needsSDKs)
 struct SDKTests {
     // MARK: Tokens
@@ -18,13 +18,13 @@ struct SDKTests {
         .node: ["example", "http"],
     ]
 
-    @Test func everyClientGetsTokensWhileTheLeaderIsKilledAndTheTokenDies() async throws {
+    @Test func everyClientGetsTokensWhileTheLeaderIsKilledAndTheTokenIsRevoked() async throws {
         try await Cluster.with(planWithBothBalancers()) { cluster in
             let app = cluster.plan.apps[0].id
             let callers = try await cluster.start(.tokens, with: tokenClients)
             let oldToken = try await cluster.token(of: app)
 
-            // The reports of the dead token reach a cluster without a leader.
+            // The callers report the revoked token while the cluster has no leader.
             try await cluster.leader().kill()
             cluster.wechat.revoke(app)
             let newToken = try await cluster.token(of: app, after: oldToken)
@@ -40,7 +40,7 @@ struct SDKTests {
         }
     }
 
-    @Test func wechatpyFollowsThePublishedKey() async throws {
+    @Test func wechatpyReadsTheCurrentTokenFromThePublishedKey() async throws {
         var plan = ClusterPlan()
         plan.nodes = 1
         plan.balancers = [.nginx]
@@ -66,7 +66,7 @@ struct SDKTests {
         .node: ["fetch"],
     ]
 
-    /// The leader dies when WeChat has used up a code of every caller: a login is a GET, which many would resend.
+    /// Kills the leader after WeChat has consumed a code from every caller, since many clients retry a failed GET.
     @Test func usersLogInWhileRedisAndTheLeaderAreKilledAndNoCodeIsSentTwice() async throws {
         try await Cluster.with(planWithBothBalancers()) { cluster in
             let callers = try await cluster.start(.logins, with: loginClients)
@@ -133,7 +133,7 @@ struct SDKTests {
         .node: ["fetch"],
     ]
 
-    @Test func stoppingTheLeaderCostsNoMessageBehindHAProxy() async throws {
+    @Test func noMessageFailsBehindHAProxyWhenTheLeaderStops() async throws {
         try await sendMessages { cluster, _ in
             try await cluster.leader().stop()
         } check: { sender in
@@ -145,7 +145,7 @@ struct SDKTests {
 
     /// Only the dead node knew whether WeChat got the calls in flight, so their senders must get an error.
     @Test(.enabled(if: isLongRun))
-    func killingTheLeaderCostsOnlyTheMessagesInFlightOnIt() async throws {
+    func killingTheLeaderFailsOnlyItsInFlightMessages() async throws {
         try await sendMessages { cluster, _ in
             try await cluster.leader().kill()
         } check: { sender in
@@ -169,7 +169,7 @@ struct SDKTests {
         }
     }
 
-    /// Keeps every sender busy while `endLeader` runs, the tokens die and Redis is emptied, and then checks each.
+    /// Sends messages while `endLeader` runs, the tokens are revoked and Redis is flushed, then checks each sender.
     ///
     /// It expects that a confirmed message arrived exactly once and any other at most once, and that every error is a
     /// 502 or 504. In a long run each sender sends at least 1000 messages, without a pause.
@@ -196,7 +196,7 @@ struct SDKTests {
             try await cluster.recover()
             try await cluster.redis.run("FLUSHALL")
             try await senders.advance(by: roundsPerPhase)
-            try await eventually("Redis is filled again", every: .milliseconds(200)) {
+            try await eventually("the token is back in Redis", every: .milliseconds(200)) {
                 try await cluster.redis.run("EXISTS", cluster.redisKey("tok:wxshop")) == "1"
             }
             try await cluster.stop(senders)
@@ -222,7 +222,7 @@ struct SDKTests {
 }
 
 extension SimulatorServer {
-    /// The calls that have taken effect, and whose callers a fault keeps waiting.
+    /// The calls that have taken effect, but whose responses a fault is withholding.
     fileprivate var callsWithLostAnswers: [SimulatedCall] {
         calls.filter { $0.fault != nil && $0.result != nil && $0.end == nil }
     }

@@ -4,7 +4,7 @@ import Testing
 /// A running node in front of a `ScriptedWeChat`.
 struct Relay {
     struct ParkedUploads {
-        /// The size of the node's temporary files while the uploads stood still.
+        /// The total size of the node's temporary files while the uploads were paused.
         let spooledBytes: Int
         let answeredCount: Int
     }
@@ -15,10 +15,10 @@ struct Relay {
     let wechat: ScriptedWeChat
     let node: ChildProcess
 
-    /// For other commands that should reach the same WeChat.
+    /// The environment that points other commands at the same WeChat.
     var variables: String { "WXKEEPER_WECHAT_BASE_URL=\(wechat.url)" }
 
-    /// `keys` go into the `wechat` section, and `launcher` is a command that replaces itself with its arguments.
+    /// Starts a node with `keys` in its `wechat` section, through a `launcher` command that execs its arguments.
     static func with(
         wechat keys: String = "",
         launcher: String = "",
@@ -34,14 +34,14 @@ struct Relay {
         }
     }
 
-    /// The head and the body of a node's answer; `more` continues curl's command line.
-    func read(_ target: String, _ more: String = "") async throws -> String {
+    /// Returns the head and body of the node's response, passing `options` to curl.
+    func read(_ target: String, _ options: String = "") async throws -> String {
         let curl = "curl -si -H Expect: -H 'Authorization: Bearer \(clientKey)'"
-        return try await machine.run("\(curl) '\(machine.address)\(target)' \(more)").output
+        return try await machine.run("\(curl) '\(machine.address)\(target)' \(options)").output
     }
 
-    func call(_ name: String, _ more: String = "") async throws -> String {
-        try await read("/cgi-bin/media/\(name)", more)
+    func call(_ name: String, _ options: String = "") async throws -> String {
+        try await read("/cgi-bin/media/\(name)", options)
     }
 
     /// Posts more than the buffers between caller and WeChat can hold.
@@ -50,7 +50,7 @@ struct Relay {
         return try await call(name, "--data-binary @video")
     }
 
-    /// Stops uploads of 19 MB just before their end, adds up the node's temporary files, and then lets them finish.
+    /// Pauses 19 MB uploads before their last byte, measures the node's temporary files, and then completes them.
     func parkUploads(_ count: Int, seconds: Int = 2) async throws -> ParkedUploads {
         try wechat.answer("upload", "{}")
         let script = """
@@ -70,7 +70,7 @@ struct Relay {
         return try ParkedUploads(spooledBytes: #require(Int(numbers[0])), answeredCount: #require(Int(numbers[1])))
     }
 
-    /// The processor time that the node has used.
+    /// Returns the CPU time that the node has used.
     func processorSeconds() async throws -> Double {
         // Fields 14 and 15 are the user and system times, in hundredths of a second; see proc(5).
         let ticks = try await machine.run("awk '{ printf $14 + $15 }' /proc/\(node.processID)/stat").checked()

@@ -3,7 +3,7 @@ import Testing
 
 /// Combining marks in a response cost little CPU time.
 @Suite(.serialized, .enabled(if: isBenchmarkRun)) struct RelayCostTests {
-    @Test func combiningMarksInADownloadCostLittle() async throws {
+    @Test func combiningMarksInADownloadUseLittleCPU() async throws {
         try await Relay.with { relay in
             try relay.wechat.answer("get", #"{"a\#(hostileMarks)":1}"#)
             let before = try await relay.processorSeconds()
@@ -15,7 +15,7 @@ import Testing
         }
     }
 
-    @Test func combiningMarksInATokenReplyCostLittle() async throws {
+    @Test func combiningMarksInATokenResponseUseLittleCPU() async throws {
         try await Relay.with { relay in
             let key = "a" + hostileMarks
             try relay.wechat.answer("stable_token", #"{"\#(key)":1,"access_token":"second","expires_in":7200}"#)
@@ -27,7 +27,7 @@ import Testing
         }
     }
 
-    @Test func combiningMarksFromWhatIsNoNodeCostTheCommandsLittle() async throws {
+    @Test func combiningMarksInAResponseToTheCLIUseLittleCPU() async throws {
         try await Relay.with { relay in
             try relay.wechat.answer("token", #"{"a\#(hostileMarks)":1}"#)
             let token = try await relay.machine.run(

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// What the built program makes of WeChat's answers, however odd, slow or hostile they are.
+/// Tests how the executable handles malformed, slow and malicious responses from WeChat.
 @Suite(.serialized) struct RelayTests {
     private static let rejection = #"{"errcode":40164,"errmsg":"203.0.113.66 rid: http://x.example/012345678"}"#
     private static let fileHeaders = [
@@ -12,27 +12,27 @@ import WeChatSimulator
         ["Content-Type: application/octet-stream"],
     ]
 
-    // MARK: The head
+    // MARK: Response head
 
-    @Test func aHeaderThatLooksLikeAStatusLineChangesNothing() async throws {
+    @Test func aHeaderThatLooksLikeAStatusLineDoesNotChangeTheStatus() async throws {
         try await Relay.with { relay in
             let body = String(repeating: "x", count: 700_000)
             for line in ["HTTP/1.1 -12: x", "HTTP/1.1 404: x", "HTTP/: x"] {
                 try relay.wechat.answer("get", headers: ["X-Before: kept", line], body)
-                let answer = try await relay.call("get")
+                let response = try await relay.call("get")
 
-                #expect(answer.hasPrefix("HTTP/1.1 200 OK\r\n"))
-                #expect(answer.hasSuffix("\r\n\r\n" + body))
-                #expect(answer.prefix(1000).contains("X-Before: kept"))
+                #expect(response.hasPrefix("HTTP/1.1 200 OK\r\n"))
+                #expect(response.hasSuffix("\r\n\r\n" + body))
+                #expect(response.prefix(1000).contains("X-Before: kept"))
             }
         }
     }
 
-    @Test func aHeadThatCannotBePassedOnIsNoAnswer() async throws {
+    @Test func aResponseHeadThatCannotBeForwardedReturns504() async throws {
         try await Relay.with { relay in
             let switching = "HTTP/1.1 101 Switching Protocols\r\n\r\n" + String(repeating: "x", count: 100_000)
-            let crowded = "HTTP/1.1 200 OK\r\n" + String(repeating: "a:\n", count: 5000) + "\r\n{}"
-            for reply in [switching, crowded] {
+            let tooManyHeaders = "HTTP/1.1 200 OK\r\n" + String(repeating: "a:\n", count: 5000) + "\r\n{}"
+            for reply in [switching, tooManyHeaders] {
                 try relay.wechat.answer("get", bytes: Array(reply.utf8))
                 let status = try await relay.call("get").prefix(12)
                 #expect(status == "HTTP/1.1 504")
@@ -40,35 +40,35 @@ import WeChatSimulator
         }
     }
 
-    @Test func reasonAndHeadersArriveAsTheyWereSent() async throws {
+    @Test func theReasonPhraseAndHeadersArePreserved() async throws {
         try await Relay.with { relay in
             let nameInGBK: [UInt8] = [0xCE, 0xC4, 0xBC, 0xFE]
             let early = "HTTP/1.1 103 Early Hints\r\nX-Early: 1\r\n\r\n"
             let lines = "HTTP/1.1 499 Not Today\r\nX-Empty:\r\nx-twice: 1\r\nx-twice: 2\r\nX-Wxkeeper-Node: z\r\n"
             let head = Array("\(early)\(lines)X-Name: ".utf8) + nameInGBK
             try relay.wechat.answer("get", bytes: head + Array("\r\nContent-Length: 2\r\n\r\nno".utf8))
-            let answer = try await relay.call("get")
+            let response = try await relay.call("get")
 
-            #expect(answer.hasPrefix("HTTP/1.1 499 Not Today\r\n"))
-            #expect(answer.contains("X-Empty: \r\nx-twice: 1\r\nx-twice: 2\r\nX-Name: %CE%C4%BC%FE\r\n"))
-            #expect(!answer.contains("X-Early"))
-            #expect(!answer.contains("X-Wxkeeper-Node: z"))
+            #expect(response.hasPrefix("HTTP/1.1 499 Not Today\r\n"))
+            #expect(response.contains("X-Empty: \r\nx-twice: 1\r\nx-twice: 2\r\nX-Name: %CE%C4%BC%FE\r\n"))
+            #expect(!response.contains("X-Early"))
+            #expect(!response.contains("X-Wxkeeper-Node: z"))
         }
     }
 
-    @Test func aWellKnownStatusGetsItsStandardReason() async throws {
+    @Test func aWellKnownStatusGetsItsStandardReasonPhrase() async throws {
         try await Relay.with { relay in
             let reply = "HTTP/1.1 403 Not Today\r\nContent-Length: 2\r\n\r\nno"
             try relay.wechat.answer("get", bytes: Array(reply.utf8))
-            let answer = try await relay.call("get")
+            let response = try await relay.call("get")
 
-            #expect(answer.hasPrefix("HTTP/1.1 403 Forbidden\r\n"))
+            #expect(response.hasPrefix("HTTP/1.1 403 Forbidden\r\n"))
         }
     }
 
-    // MARK: Content and control
+    // MARK: Files and errors
 
-    @Test(arguments: fileHeaders) func aFileThatLooksLikeAnErrorIsOnlyPassedOn(headers: [String]) async throws {
+    @Test(arguments: fileHeaders) func aFileThatLooksLikeAnErrorIsNotTreatedAsOne(headers: [String]) async throws {
         try await Relay.with { relay in
             for file in [Self.rejection, #"{"errcode":40001}"#] {
                 try relay.wechat.answer("get", headers: headers, file)
@@ -92,7 +92,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func onlyThePlainWordsOfAnUnknownErrorReachOperators() async throws {
+    @Test func linksAndMarkupAreStrippedFromAnUnknownError() async throws {
         try await Relay.with { relay in
             let errmsg = "odd fault, see http://x.example/ x.example <@all> [a](b) now."
             try relay.wechat.answer("stable_token", #"{"errcode":12345,"errmsg":"\#(errmsg)"}"#)
@@ -104,7 +104,7 @@ import WeChatSimulator
 
     // MARK: The spool
 
-    @Test func parkedUploadsShareOneLimitAndAllGoThrough() async throws {
+    @Test func stalledUploadsShareTheSpoolLimitAndAllSucceed() async throws {
         try await Relay.with { relay in
             let uploads = try await relay.parkUploads(8)
 
@@ -124,41 +124,41 @@ import WeChatSimulator
         }
     }
 
-    // MARK: Time
+    // MARK: Timeouts
 
     @Test(arguments: ["mute=20", "deaf=20"])
-    func aSilentWeChatGets504AfterTheCallTimeout(silence: String) async throws {
+    func aCallReturns504IfWeChatDoesNotRespondWithinTheCallTimeout(silence: String) async throws {
         try await Relay.with(wechat: "call-timeout: 1s") { relay in
             try relay.wechat.answer("upload", "{}")
-            let answer = try await relay.upload("upload?\(silence)")
+            let response = try await relay.upload("upload?\(silence)")
 
-            #expect(answer.hasPrefix("HTTP/1.1 504"))
-            #expect(answer.contains("no data for 1s"))
+            #expect(response.hasPrefix("HTTP/1.1 504"))
+            #expect(response.contains("no data for 1s"))
         }
     }
 
-    @Test func aCallerThatIsSlowDoesNotUseUpTheCallTimeout() async throws {
+    @Test func aSlowUploadDoesNotCountTowardTheCallTimeout() async throws {
         try await Relay.with(wechat: "call-timeout: 2s") { relay in
             try relay.wechat.answer("upload", "{}")
             #expect(try await relay.parkUploads(1, seconds: 4).answeredCount == 1)
         }
     }
 
-    @Test(.enabled(if: isLongRun)) func byDefaultCallsOutlastFortySecondsOfSilenceAndAShutdown() async throws {
+    @Test(.enabled(if: isLongRun)) func byDefaultCallsSurviveAFortySecondStallAndAShutdown() async throws {
         try await Relay.with { relay in
             try relay.wechat.answer("upload", "{}")
             async let mute = relay.upload("upload?mute=40")
             async let deaf = relay.upload("upload?deaf=40")
-            try await eventually("both calls") { relay.wechat.calls(of: "upload") == 2 }
+            try await eventually("both calls arrive") { relay.wechat.calls(of: "upload") == 2 }
             relay.node.send(.terminate)
-            let answers = try await [mute, deaf]
-            #expect(answers.allSatisfy { $0.hasSuffix("\r\n\r\n{}") }, "\(answers)")
+            let responses = try await [mute, deaf]
+            #expect(responses.allSatisfy { $0.hasSuffix("\r\n\r\n{}") }, "\(responses)")
         }
     }
 
-    // MARK: A server of the app's own
+    // MARK: Per-app base URL
 
-    @Test func anAppWithItsOwnServerIsServedThereAndFollowsAReload() async throws {
+    @Test func anAppUsesItsOwnBaseURLAndPicksUpAChangeOnReload() async throws {
         try await Machine.with { machine in
             let first = try await ScriptedWeChat(in: machine.sandbox)
             let second = try await ScriptedWeChat(in: machine.sandbox)

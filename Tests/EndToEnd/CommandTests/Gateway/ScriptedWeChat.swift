@@ -1,10 +1,10 @@
 import FoundationEssentials
 import TestSupport
 
-/// A WeChat that answers with any bytes a test chooses, including those that no HTTP library would send.
+/// A stub WeChat server that responds with arbitrary bytes, including invalid HTTP.
 ///
-/// The last word of a path selects the reply. `deaf=N` in the query makes it wait N seconds before it reads the body,
-/// and `mute=N` before it answers.
+/// The last path component selects the response. `deaf=N` in the query delays reading the body by N seconds,
+/// and `mute=N` delays the response.
 struct ScriptedWeChat {
     private static let script = """
         import http.client, socketserver, sys, time, urllib.parse
@@ -30,7 +30,7 @@ struct ScriptedWeChat {
     private let filePrefix: String
     private let process: ChildProcess
 
-    /// Starts one that issues a stable token and confirms it.
+    /// Starts a server that issues a stable token and accepts it.
     init(in sandbox: Sandbox) async throws {
         let port = try sandbox.port()
         url = "http://127.0.0.1:\(port)"
@@ -41,18 +41,18 @@ struct ScriptedWeChat {
         try await process.waitFor("listening")
     }
 
-    /// Sets a reply with status 200.
+    /// Sets a response with status 200.
     func answer(_ name: String, headers: [String] = ["Content-Type: application/json"], _ body: String) throws {
         let lines = ["HTTP/1.1 200 OK", "Connection: close", "Content-Length: \(body.utf8.count)"] + headers
         try answer(name, bytes: Array((lines.joined(separator: "\r\n") + "\r\n\r\n" + body).utf8))
     }
 
-    /// Sets a whole reply, head included.
+    /// Sets a raw response, including the head.
     func answer(_ name: String, bytes: [UInt8]) throws {
         try Data(bytes).write(to: URL(filePath: filePrefix + name))
     }
 
-    /// How often a path with this last word has been called.
+    /// Returns the number of requests whose last path component was `name`.
     func calls(of name: String) -> Int {
         process.output.split(separator: "\n").count { $0 == "called \(name)" }
     }

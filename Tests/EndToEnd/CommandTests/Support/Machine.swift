@@ -47,7 +47,7 @@ struct Machine {
         }
     }
 
-    /// Starts a shell command in the home folder; it may begin with variables.
+    /// Starts a shell command, which may begin with variable assignments, in the home folder.
     @discardableResult
     func start(_ command: String = "wxkeeper serve --config a.yaml") async throws -> ChildProcess {
         try await sandbox.start("sh", ["-c", "cd && exec env \(command)"], environment: environment)
@@ -64,7 +64,7 @@ struct Machine {
         return node
     }
 
-    /// Writes `a.yaml`, with additions to the app and to the file; the first line of `more` is line 4.
+    /// Writes `a.yaml`, adding `app` to the app's settings and appending `more` at line 4.
     func configure(app: String = "", drain: String = "0s", _ more: String = "") throws {
         let yaml = """
             node: { id: a, listen: "\(address)", drain: \(drain) }
@@ -75,7 +75,7 @@ struct Machine {
         try sandbox.write(yaml, to: "a.yaml")
     }
 
-    /// Makes a file that blocks its readers as a hanging disk would: a pipe whose writer never writes.
+    /// Simulates a hung disk with a named pipe whose writer never writes.
     func holdPipe(_ name: String) async throws {
         let writer = try await start("sh -c 'mkfifo \(name) && exec 3<>\(name) && echo holding && exec sleep 600'")
         try await writer.waitFor("holding")

@@ -2,13 +2,13 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// A running node follows its certificate files, and says so when it cannot.
+/// A running node reloads its certificate files when they change, and raises an alarm if that fails.
 ///
-/// The tests mostly wait for the node's next look at the files, so they run side by side.
+/// These tests run in parallel because they mostly wait for the node to poll the files.
 @Suite struct CertificateRenewalTests {
     // MARK: Renewal
 
-    @Test func aSwappedDataLinkRenewsTheCertificateAndKeepsConnections() async throws {
+    @Test func swappingTheDataSymlinkRenewsTheCertificateWithoutDroppingConnections() async throws {
         let client = """
             import http.client, os, ssl, sys, time
             connection = http.client.HTTPSConnection(sys.argv[1], context=ssl.create_default_context(cafile="old.pem"))
@@ -37,7 +37,7 @@ import WeChatSimulator
     }
 
     @Test(arguments: ["sed -i 's/id: ops/id: other/; s/a-client-key/another-key/' a.yaml", "echo '[ {' >>a.yaml"])
-    func anEditOfTheConfigurationNeitherGoesLiveNorHoldsUpARenewal(edit: String) async throws {
+    func renewalIgnoresEditsToTheConfigurationFile(edit: String) async throws {
         try await TLSNode.with { node in
             try await node.machine.run(edit).checked()
             try await node.makeCertificate("new")
@@ -48,37 +48,37 @@ import WeChatSimulator
         }
     }
 
-    @Test func thePublicPortRenewsItsOwnCertificateAndEndsWithTheNode() async throws {
+    @Test func thePublicPortRenewsItsOwnCertificateAndClosesOnShutdown() async throws {
         try await Machine.with { machine in
             for name in ["old", "new"] {
                 _ = try await Certificate.make(in: machine.sandbox, as: name)
             }
             try await machine.mountCertificate("old")
-            let outside = "127.0.0.1:\(try machine.sandbox.port())"
+            let publicAddress = "127.0.0.1:\(try machine.sandbox.port())"
             let yaml = """
                 node:
                   listen: \(machine.address)
-                  public: \(outside)
+                  public: \(publicAddress)
                   public-tls: { certificate: tls/tls.crt, key: tls/tls.key }
                 apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
                 """
             try machine.sandbox.write(yaml, to: "a.yaml")
             let process = try await machine.start()
-            try await machine.waitUntil("curl -s --cacert old.pem https://\(outside)/livez", prints: "alive")
+            try await machine.waitUntil("curl -s --cacert old.pem https://\(publicAddress)/livez", prints: "alive")
 
             try await machine.mountCertificate("new")
 
-            try await machine.waitUntil("curl -s --cacert new.pem https://\(outside)/livez", prints: "alive")
+            try await machine.waitUntil("curl -s --cacert new.pem https://\(publicAddress)/livez", prints: "alive")
             process.send(.terminate)
             #expect(try await process.ended() == .exited(0))
         }
     }
 
-    @Test func aHalfRenewedPairIsReportedAndTakenOnceItIsWhole() async throws {
+    @Test func aMismatchedCertificateAndKeyRaiseAnAlarmUntilBothAreRenewed() async throws {
         try await TLSNode.with { node in
             try await node.makeCertificate("new")
 
-            // certbot points one link after the other at the new files.
+            // certbot updates the two symlinks one at a time.
             try await node.machine.run("ln -sf ../new.pem tls/tls.crt").checked()
             try await node.waitUntil("/status", contains: "the private key does not match the certificate")
             #expect(try await node.isShowing("old"))
@@ -105,7 +105,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func afterAReloadTheNodeFollowsTheFilesThatItNames() async throws {
+    @Test func theNodeWatchesTheNewCertificatePathsAfterAReload() async throws {
         try await TLSNode.with { node in
             try await node.makeCertificate("other")
             let otherPaths = "s|tls/tls.crt|other.pem|; s|tls/tls.key|other.pem.key|"
@@ -120,11 +120,11 @@ import WeChatSimulator
 
     // MARK: Expiry
 
-    @Test func anAlarmComesFourteenDaysBeforeExpiryAndEndsWithTheRenewal() async throws {
+    @Test func anAlarmIsRaisedFourteenDaysBeforeExpiryAndClearsOnRenewal() async throws {
         try await TLSNode.with(daysLeft: 14) { node in
-            let words = "the certificate in node.tls of node a expires in 1"
-            try await node.waitUntil("/status", contains: words)
-            try await node.webhook.waitFor(words)
+            let message = "the certificate in node.tls of node a expires in 1"
+            try await node.waitUntil("/status", contains: message)
+            try await node.webhook.waitFor(message)
             #expect(try await node.read("/metrics").contains(#"wxkeeper_alarms{kind="certificate-expiring"} 1"#))
 
             try await node.makeCertificate("new", daysLeft: 15)
@@ -141,17 +141,17 @@ import WeChatSimulator
             try await node.machine.run("cat issuer.pem >>new.pem").checked()
             try await node.machine.mountCertificate("new")
 
-            let words = "the certificate in node.tls of node a has expired"
-            try await node.waitUntil("/status", contains: words)
+            let message = "the certificate in node.tls of node a has expired"
+            try await node.waitUntil("/status", contains: message)
             #expect(try await node.read("/status").contains(#""level":"critical""#))
-            try await node.webhook.waitFor(words)
+            try await node.webhook.waitFor(message)
         }
     }
 
     // MARK: Redis
 
     @Test(arguments: ["SSL_CERT_FILE=tls.pem", "SSL_CERT_FILE=missing SSL_CERT_DIR=missing:authorities"])
-    func withoutACAOpenSSLsVariablesNameTheAuthoritiesForRedis(variables: String) async throws {
+    func redisTLSUsesTheOpenSSLEnvironmentVariablesIfNoCAIsConfigured(variables: String) async throws {
         try await Machine.with { machine in
             let certificate = try await Certificate.make(in: machine.sandbox)
             try await machine.run("mkdir authorities && cp tls.pem authorities && openssl rehash authorities").checked()
@@ -175,9 +175,9 @@ import WeChatSimulator
         }
     }
 
-    @Test func theFilesForRedisAreRenewedAndEveryNodeShowsTheirAlarm() async throws {
+    @Test func anExpiringRedisCertificateRaisesAnAlarmOnEveryNodeUntilItIsRenewed() async throws {
         try await Machine.with { machine in
-            // Each certificate is its own authority, for Redis and for the nodes alike.
+            // Each certificate is self-signed, and both Redis and the nodes use it.
             let old = try await Certificate.make(in: machine.sandbox, as: "old", days: 3)
             let new = try await Certificate.make(in: machine.sandbox, as: "new")
             let tlsPort = try machine.sandbox.port()

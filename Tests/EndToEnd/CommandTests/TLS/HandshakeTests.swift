@@ -1,9 +1,9 @@
 import TestSupport
 import Testing
 
-/// The built program completes TLS handshakes with ordinary clients, and refuses to show a weak certificate.
+/// The executable completes TLS handshakes with common clients, and rejects a weak server certificate.
 @Suite(.serialized) struct HandshakeTests {
-    /// Sends its ClientHello in two records, 50 ms apart, and prints the version on which both sides agree.
+    /// Sends its ClientHello in two records, 50 ms apart, and prints the negotiated version.
     private static let splittingClient = """
         import socket, ssl, sys, time
 
@@ -30,7 +30,7 @@ import Testing
         print(tls.version())
         """
 
-    @Test func aClientHelloInTwoRecordsIsServed() async throws {
+    @Test func aClientHelloSplitAcrossTwoRecordsIsAccepted() async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: "rsa:2048")
             try await machine.start().waitFor("code=listening")
@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test(arguments: ["rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-384"])
-    func theUsualKeysWorkWithBothVersions(key: String) async throws {
+    func commonKeyTypesWorkWithTLS12AndTLS13(key: String) async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: key)
             try await machine.start().waitFor("code=listening")
@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    @Test func aShortKeyIsAMistake() async throws {
+    @Test func aShortKeyIsRejected() async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: "rsa:1024")
 
@@ -67,7 +67,7 @@ import Testing
         }
     }
 
-    @Test func aSignatureWithSHA1IsAMistake() async throws {
+    @Test func aSHA1SignatureIsRejected() async throws {
         try await Machine.with { machine in
             try await machine.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.pem")
                 .checked()

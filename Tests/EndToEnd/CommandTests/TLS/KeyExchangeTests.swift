@@ -1,15 +1,15 @@
 import TestSupport
 import Testing
 
-/// No peer can make the built program compute a costly TLS key.
+/// A peer cannot force the executable into an expensive TLS key exchange.
 ///
-/// A system's OpenSSL settings may forbid those keys and hide the fault, so these tests run without any.
+/// The system's OpenSSL configuration could disable those groups and hide a bug, so these tests run without it.
 @Suite(.serialized) struct KeyExchangeTests {
     private static let withoutSettings = "OPENSSL_CONF=/dev/null"
     /// RSA, since TLS 1.2 has no DHE with other keys.
     private static let key = "rsa:2048"
 
-    @Test func aCallerGetsOnlyCheapCurves() async throws {
+    @Test func theServerNegotiatesOnlyCheapCurves() async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: Self.key)
             try await machine.start("\(Self.withoutSettings) wxkeeper serve --config a.yaml").waitFor("code=listening")
@@ -27,27 +27,27 @@ import Testing
         }
     }
 
-    @Test(arguments: ["rediss", "https"]) func redisAndWeChatGetNoCostlyGroup(scheme: String) async throws {
-        try await expect("FAILURE", from: scheme, demanding: "-tls1_3 -groups ffdhe8192")
-        try await expect("ESTABLISHED", from: scheme, demanding: "-tls1_2")
+    @Test(arguments: ["rediss", "https"]) func outgoingTLSRejectsExpensiveGroups(scheme: String) async throws {
+        try await expect("FAILURE", from: scheme, serverOptions: "-tls1_3 -groups ffdhe8192")
+        try await expect("ESTABLISHED", from: scheme, serverOptions: "-tls1_2")
     }
 
     /// Some builds of libssl have no DHE at all.
     @Test(.enabled { try await ProcessResult(running: "openssl", ["ciphers", "kDHE"]).output.contains("DHE") })
-    func redisGetsNoDHE() async throws {
-        try await expect("FAILURE", from: "rediss", demanding: "-tls1_2 -cipher kDHE")
+    func redisConnectionsRejectDHE() async throws {
+        try await expect("FAILURE", from: "rediss", serverOptions: "-tls1_2 -cipher kDHE")
     }
 
     private func connect(to machine: Machine, _ options: String) async throws -> ProcessResult {
         try await machine.run("\(Self.withoutSettings) openssl s_client -connect \(machine.address) \(options)")
     }
 
-    /// Lets `check --live` connect to a server with these options, and compares what the server says of the handshake.
-    private func expect(_ outcome: String, from scheme: String, demanding demand: String) async throws {
+    /// Runs `check --live` against a server with the given options, and checks the handshake result that it logs.
+    private func expect(_ outcome: String, from scheme: String, serverOptions: String) async throws {
         try await Machine.with { machine in
             try await machine.makeCertificate(key: Self.key)
             let address = "127.0.0.1:\(try machine.sandbox.port())"
-            let options = "-rev -accept \(address) -cert pem -key key \(demand)"
+            let options = "-rev -accept \(address) -cert pem -key key \(serverOptions)"
             let server = try await machine.start("\(Self.withoutSettings) stdbuf -oL openssl s_server \(options)")
             try await server.waitFor("ACCEPT")
 

@@ -1,9 +1,9 @@
 import TestSupport
 import WeChatSimulator
 
-/// A running single node that shows the certificate `old` from the folder `tls`, and a webhook for its alarms.
+/// A running single node that serves the certificate `old` from the folder `tls`, and a webhook for its alarms.
 struct TLSNode {
-    /// Prints what is posted to it.
+    /// Prints the body of each POST request.
     private static let webhookScript = """
         import http.server, sys
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -47,7 +47,7 @@ struct TLSNode {
         _ = try await Certificate.make(in: machine.sandbox, as: name, days: daysLeft)
     }
 
-    /// The body of an answer, whichever certificate comes with it.
+    /// Returns the response body without verifying the certificate.
     func read(_ path: String) async throws -> String {
         try await machine.run(curl(path)).output
     }
@@ -62,7 +62,7 @@ struct TLSNode {
     }
 
     func waitUntilShowing(_ name: String) async throws {
-        try await eventually("the node shows \(name).pem", every: .milliseconds(500)) {
+        try await eventually("the node serves \(name).pem", every: .milliseconds(500)) {
             try await isShowing(name)
         }
     }
@@ -89,7 +89,7 @@ extension Machine {
         try sandbox.write(yaml, to: "a.yaml")
     }
 
-    /// Makes `tls/tls.crt` and `tls/tls.key` lead to a certificate, in the steps in which Kubernetes updates a secret.
+    /// Points `tls/tls.crt` and `tls/tls.key` at a certificate, the same way Kubernetes updates a mounted secret.
     func mountCertificate(_ name: String) async throws {
         let script = """
             set -e

@@ -9,11 +9,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.regex.Pattern;
 
-/** Client JOB LIBRARY: see Caller.swift. */
+/** Client JOB LIBRARY: see SDKCaller.swift. */
 public final class Client {
   static final String URL = System.getenv("URL"), KEY = System.getenv("KEY"), APPID = System.getenv("APPID");
   static final Keeper keeper = new Keeper(URL, KEY, APPID);
-  // With its defaults it offers an upgrade to h2c on every request.
+  // By default, HttpClient offers an h2c upgrade on every request.
   static HttpClient client;
 
   static String requestWithURLConnection(String url, String body) throws Exception {
@@ -48,7 +48,7 @@ public final class Client {
 
   static String newCode() throws Exception {
     var user = "{\"appid\":\"" + APPID + "\",\"openid\":\"user\"}";
-    // The simulator does not answer a POST that offers an upgrade.
+    // The simulator does not respond to a POST that offers an upgrade.
     return field("code", requestWithURLConnection(System.getenv("WECHAT") + "/simulator/code", user));
   }
 

@@ -1,4 +1,4 @@
-// client JOB LIBRARY: see Caller.swift.
+// client JOB LIBRARY: see SDKCaller.swift.
 package main
 
 import (
@@ -50,7 +50,7 @@ func newCode() string {
 	return must(field("code", "POST", os.Getenv("WECHAT")+"/simulator/code", user))
 }
 
-// net/http resends a GET if a kept connection closes without a response.
+// net/http resends a GET if a keep-alive connection closes without a response.
 func logIn() string {
 	app := "?grant_type=authorization_code&appid=" + appid + "&secret=" + key
 	must(field("session_key", "GET", base+"/sns/jscode2session"+app+"&js_code="+newCode(), ""))

@@ -1,4 +1,4 @@
-// client.js JOB LIBRARY: see Caller.swift.
+// client.js JOB LIBRARY: see SDKCaller.swift.
 const { existsSync } = require('node:fs')
 const http = require('node:http')
 const { text } = require('node:stream/consumers')

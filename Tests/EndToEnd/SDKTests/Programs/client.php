@@ -1,5 +1,5 @@
 <?php
-// client.php JOB LIBRARY: see Caller.swift.
+// client.php JOB LIBRARY: see SDKCaller.swift.
 require __DIR__ . '/../../../../docs/examples/Keeper.php';
 
 foreach (['URL', 'KEY', 'APPID', 'WECHAT', 'NAME', 'STOP', 'PAUSE'] as $name) {
@@ -15,7 +15,7 @@ function request(string $url, ?array $json = null): array
     [$method, $body] = $json ? ['POST', json_encode($json)] : ['GET', ''];
     $headers = strpos($url, URL . '/token') === 0 ? ['Authorization: Bearer ' . KEY] : [];
     if (LIBRARY === 'curl') {
-        // One handle keeps its connection, and libcurl resends a request if a kept connection closes silently.
+        // Reusing the handle reuses its connection, and libcurl retries if that closes without a response.
         curl_reset($curl ??= curl_init());
         $options = [CURLOPT_URL => $url, CURLOPT_HTTPHEADER => $headers, CURLOPT_RETURNTRANSFER => true];
         curl_setopt_array($curl, $options + ($json ? [CURLOPT_POSTFIELDS => $body] : []));

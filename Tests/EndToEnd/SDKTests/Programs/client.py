@@ -1,4 +1,4 @@
-"""client.py JOB LIBRARY: see Caller.swift."""
+"""client.py JOB LIBRARY: see SDKCaller.swift."""
 import itertools
 import json
 import os
@@ -63,7 +63,7 @@ def send_with_wechatpy(text):
 
 
 def new_code():
-    """What a user's phone would send to the program."""
+    """Returns a login code, which a user's phone would normally send."""
     return request(WECHAT + "/simulator/code", {"appid": APPID, "openid": "user"})["code"]
 
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Follows docs/hosts.md, whose code blocks RecipeTests has put into the current folder.
-# It must run in network and mount namespaces of its own.
+# It must run in its own network and mount namespaces.
 set -eu
 programs=$(dirname "$0")
 

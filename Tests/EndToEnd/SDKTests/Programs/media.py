@@ -1,4 +1,4 @@
-"""media.py LIBRARY: revokes the token before each upload and download, and fails unless the hook makes up for it."""
+"""media.py LIBRARY: revokes the token before each upload and download, and checks that the hook retries."""
 import io
 import os
 import sys
@@ -15,7 +15,7 @@ send = requests.Session.send
 
 
 def send_to_simulator(session, request, **options):
-    """WeChat's host is fixed in both SDKs."""
+    """Both SDKs hardcode WeChat's host."""
     if urlsplit(request.url).hostname == "api.weixin.qq.com":
         request.url = WECHAT + request.path_url
         sent.append(request)
@@ -42,8 +42,8 @@ def after_revocation(call):
 
 def check_upload(call):
     assert "media_id" in after_revocation(call)
-    assert FILE in sent[1].body, "repeated without its bytes"
-    assert b'filename="picture.jpg"' in sent[1].body, "repeated without its name"
+    assert FILE in sent[1].body, "the retry lacks the file's content"
+    assert b'filename="picture.jpg"' in sent[1].body, "the retry lacks the file name"
 
 
 def check_download(call):

@@ -1,4 +1,4 @@
-"""Three programs as their SDKs' manuals write them, each with keys of its own: subscribers.py PORT"""
+"""subscribers.py PORT: three subscribers that follow their SDKs' documentation and use their own keys."""
 
 import os
 import sys

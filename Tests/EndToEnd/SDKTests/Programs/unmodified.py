@@ -1,4 +1,4 @@
-"""Two SDKs that know nothing of wxkeeper, with a client key for a secret: see hosts.sh."""
+"""Runs two unmodified SDKs with a client key in place of the AppSecret: see hosts.sh."""
 import io
 import os
 
