@@ -9,12 +9,12 @@ import Testing
 @Suite struct CallLogTests {
     private static let rid = "6aac005a-01bfdbee-79769285"
 
-    private static func refusing(_ errcode: Int, _ errmsg: String) -> ScriptedWeChat.Script {
+    private static func rejecting(_ errcode: Int, _ errmsg: String) -> ScriptedWeChat.Script {
         { _ in "HTTP/1.1 200 OK\r\n\r\n" + #"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"# }
     }
 
-    @Test func `a call that failed is found by its rid, and explained in the reader's language`() async throws {
-        try await TestServer.withRecording(answering: Self.refusing(45009, "quota rid: \(Self.rid)")) { node in
+    @Test func `a failed call can be found by its rid and has a localized explanation`() async throws {
+        try await TestServer.withRecording(answering: Self.rejecting(45009, "quota rid: \(Self.rid)")) { node in
             _ = try await node.sendMessage()
 
             let log = try await node.calls(atLeast: 1, "?search=\(Self.rid)", headers: ["Accept-Language: zh-CN"])
@@ -25,16 +25,16 @@ import Testing
         }
     }
 
-    @Test func `WeCom's hint is the rid`() async throws {
+    @Test func `WeCom's hint is recorded as the rid`() async throws {
         let hint = "1576065934_28_e0fae07666aa64636023c1fa7e8f49a4"
-        try await TestServer.withRecording(answering: Self.refusing(60011, "no, hint: [\(hint)], from ip")) { node in
+        try await TestServer.withRecording(answering: Self.rejecting(60011, "no, hint: [\(hint)], from ip")) { node in
             _ = try await node.sendMessage()
             #expect(try await node.calls(atLeast: 1).calls[0].rid == hint)
         }
     }
 
-    @Test func `a call that is repeated with a new token is one call`() async throws {
-        let rejection = Self.refusing(40001, "invalid credential rid: \(Self.rid)")
+    @Test func `a call that is retried with a new token is logged once`() async throws {
+        let rejection = Self.rejecting(40001, "invalid credential rid: \(Self.rid)")
         let script: ScriptedWeChat.Script = { $0.hasSuffix("=dead") ? rejection($0) : ScriptedWeChat.success($0) }
         try await TestServer.withRecording(answering: script) { node in
             node.provider.setToken("dead", of: "wx1")
@@ -57,11 +57,9 @@ import Testing
         }
     }
 
-    @Test func `what the node refuses of a client is logged with the reason, and of a stranger not at all`()
-        async throws
-    {
+    @Test func `a rejected call is logged with the reason only if it is authenticated`() async throws {
         try await TestServer.withRecording { node in
-            _ = try await node.get("/cgi-bin/user/get?access_token=a-stranger")
+            _ = try await node.get("/cgi-bin/user/get?access_token=unknown-key")
             _ = try await node.get("/cgi-bin/clear_quota")
             _ = try await node.get("/sns/jscode2session?appid=wx1&secret=wrong&js_code=c")
             _ = try await node.get("/sns/userinfo?openid=o1", headers: ["X-Forwarded-For: 203.0.113.7"])
@@ -79,7 +77,7 @@ import Testing
         }
     }
 
-    @Test func `refusals in a loop are counted, but do not fill the log`() async throws {
+    @Test func `repeated rejections are counted but do not fill the log`() async throws {
         try await TestServer.withRecording { node in
             let connection = try await node.connect()
             for _ in 0..<1200 {
@@ -91,7 +89,7 @@ import Testing
         }
     }
 
-    @Test func `a call without an answer differs from one that was not sent`() async throws {
+    @Test func `the log distinguishes a call with no response from one that was not sent`() async throws {
         try await TestServer.withRecording(answering: { _ in "" }) { node in
             _ = try await node.sendMessage()
             #expect(try await node.calls(atLeast: 1).calls[0].line.hasSuffix("504 504 gateway.no-response"))
@@ -127,7 +125,7 @@ import Testing
     }
 
     @Test func `every filter narrows the log`() async throws {
-        let rejection = Self.refusing(43004, "require subscribe")
+        let rejection = Self.rejecting(43004, "require subscribe")
         let script: ScriptedWeChat.Script = { $0.contains("message") ? rejection($0) : ScriptedWeChat.success($0) }
         try await TestServer.withRecording(answering: script) { node in
             _ = try await node.sendMessage()
@@ -145,12 +143,12 @@ import Testing
         }
     }
 
-    @Test func `reads count in the usage under their path, and are not in the log`() async throws {
+    @Test func `reads are counted by path in the usage but are not logged`() async throws {
         try await TestServer.withRecording { node in
-            _ = try await node.get("/token", key: "a-stranger")
-            _ = try await node.get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=a-stranger")
+            _ = try await node.get("/token", key: "unknown-key")
+            _ = try await node.get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=unknown-key")
             _ = try await node.get("/token", key: "shop-key")
-            // The router answers this form.
+            // The double slash sends this request through the router.
             _ = try await node.get("//token", key: "shop-key")
             _ = try await node.get("/ticket?type=agent_config", key: "shop-key")
             _ = try await node.get("/jssdk/config?url=https://shop.example/", key: "shop-key")
@@ -174,7 +172,7 @@ import Testing
         }
     }
 
-    @Test func `a key is seen at each address behind a load balancer, even on one connection`() async throws {
+    @Test func `a key's use is recorded for each forwarded address on a shared connection`() async throws {
         try await TestServer.withRecording { node in
             let connection = try await node.connect()
             for address in ["10.0.0.1", "10.0.0.2", "10.0.0.1"] {
@@ -190,12 +188,12 @@ import Testing
         }
     }
 
-    @Test func `a program that still tries a key that has ended is seen`() async throws {
-        let ended = "  - { id: old, apps: all, key: { value: a-key-that-has-ended, until: 2020-01-01 } }\n"
-        try await TestServer.withRecording(TestConfiguration.standard + ended) { node in
-            #expect(try await node.get("/token", key: "a-key-that-has-ended").status == 401)
+    @Test func `the use of an expired key is recorded`() async throws {
+        let expired = "  - { id: old, apps: all, key: { value: a-key-that-has-expired, until: 2020-01-01 } }\n"
+        try await TestServer.withRecording(TestConfiguration.standard + expired) { node in
+            #expect(try await node.get("/token", key: "a-key-that-has-expired").status == 401)
 
-            let digest = Crypto.sha256("a-key-that-has-ended".utf8)
+            let digest = Crypto.sha256("a-key-that-has-expired".utf8)
             try await eventually("its address is known", every: .milliseconds(200)) {
                 try await node.server.callLog.traffic.keyUses(ofKeys: [digest])[digest] != nil
             }
@@ -203,7 +201,7 @@ import Testing
     }
 
     @Test(arguments: ["/calls?errcode=x", "/calls?failed=1", "/calls?limit=0", "/usage?day=2027-02-30"])
-    func `a malformed parameter is refused`(target: String) async throws {
+    func `a malformed parameter is rejected`(target: String) async throws {
         try await TestServer.with { node in
             let reply = try await node.get(target, key: "watcher-key")
             #expect(reply.status == 400)
@@ -211,7 +209,7 @@ import Testing
     }
 
     @Test(arguments: ["/calls", "/usage"])
-    func `only an observer may ask, and learns why the store is away`(target: String) async throws {
+    func `a query requires the observe permission and reports a store error`(target: String) async throws {
         try await TestServer.with { node in
             #expect(try await node.get(target, key: "shop-key").status == 403)
             let reply = try await node.get(target, key: "watcher-key")

@@ -23,7 +23,7 @@ import Testing
         }
     }
 
-    @Test func `the calls of all nodes come newest first, whoever has written first`() async throws {
+    @Test func `calls from all nodes are sorted newest first, regardless of write order`() async throws {
         try await withStore { store in
             var first = TestNode("a", store: store)
             var second = TestNode("b", store: store)
@@ -39,7 +39,7 @@ import Testing
         }
     }
 
-    @Test func `a reader gets each batch once, and starts again when its place is gone`() async throws {
+    @Test func `a reader gets each batch once, and restarts if its position was trimmed`() async throws {
         try await withStore { store in
             var node = TestNode(store: store)
             var tail = LogTail(.succeeded, store: store, keyring: keyring)
@@ -50,7 +50,7 @@ import Testing
             }
             #expect(try await tail.next().calls.isEmpty)
 
-            try await store.append("unsealed", count: TrafficLog.capacity, to: .succeeded)
+            try await store.append("unencrypted", count: TrafficLog.capacity, to: .succeeded)
             node.call("/3")
             await node.writer.flush()
             #expect(try await tail.next().hasRestarted)
@@ -58,9 +58,9 @@ import Testing
         }
     }
 
-    @Test func `a client with endless paths takes no rows from others, and its total stays exact`() async throws {
+    @Test func `a client with many paths leaves rows for others and keeps an exact total`() async throws {
         try await withStore { store in
-            // Each node stays within the client's share, so it is the store that has to refuse.
+            // Each node stays within the client's share, so the store has to enforce the limit.
             for name in ["a", "b"] {
                 var node = TestNode(name, store: store)
                 for number in 0..<1100 {
@@ -79,7 +79,7 @@ import Testing
         }
     }
 
-    @Test func `reads of thousands of apps leave rows for the calls that use a quota up`() async throws {
+    @Test func `reads of thousands of apps leave rows for gateway calls`() async throws {
         try await withStore { store in
             var node = TestNode("a", store: store)
             for number in 0..<2500 {
@@ -94,7 +94,7 @@ import Testing
         }
     }
 
-    @Test func `a node's own count of rows is bounded, however many clients and paths there are`() {
+    @Test func `a node keeps a bounded number of usage rows in memory`() {
         var ledger = UsageLedger(
             day: BeijingDay(of: .now),
             store: SQLiteTrafficStore(folder: "/nonexistent"),
@@ -125,7 +125,7 @@ import Testing
         }
     }
 
-    @Test func `while the store is away calls are dropped and counted, and sightings wait`() async throws {
+    @Test func `a store outage drops and counts calls but keeps key uses for later`() async throws {
         try await Sandbox.with { sandbox in
             let folder = sandbox.path + "/late"
             let store = SQLiteTrafficStore(folder: folder)
@@ -148,22 +148,22 @@ import Testing
         }
     }
 
-    @Test func `a key keeps its last ten addresses, whichever nodes saw them`() async throws {
+    @Test func `the last ten addresses of a key are kept across nodes`() async throws {
         try await withStore { store in
-            let book = KeyUseStore(store: store, keyring: keyring)
+            let keyUseStore = KeyUseStore(store: store, keyring: keyring)
             for number in 1...12 {
                 let address = try #require(IPAddress("10.0.0.\(number)"))
-                var news: [[UInt8]: [KeyUse]] = [
+                var newUses: [[UInt8]: [KeyUse]] = [
                     [1]: [KeyUse(address: address, at: Date(unixMilliseconds: number))]
                 ]
-                try await book.merge(&news)
+                try await keyUseStore.merge(&newUses)
             }
-            let found = try await book.read([[1], [2]])
+            let found = try await keyUseStore.read([[1], [2]])
             #expect(found.mapValues { $0.map(\.at.unixMilliseconds) } == [[1]: Array((3...12).reversed())])
         }
     }
 
-    @Test func `the address is worked out once for many uses of a key`() {
+    @Test func `an address is resolved only once for repeated uses of a key`() {
         let recorder = TrafficRecorder(node: NodeName("a"), callLogger: nil)
         var lookups = 0
         for forwardedFor in ["10.0.0.1", "10.0.0.2", "10.0.0.1", "10.0.0.2"] {
@@ -175,7 +175,7 @@ import Testing
         #expect(lookups == 2)
     }
 
-    @Test func `a search may be WeChat's whole errmsg`() {
+    @Test func `searching for WeChat's full errmsg matches the rid in it`() {
         var call = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a")
         call.rid = "6aac005a-01bfdbee-79769285"
         #expect(CallFilter(search: #"require subscribe rid: 6aac005a-01bfdbee-79769285"}"#).matches(call))

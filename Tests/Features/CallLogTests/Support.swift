@@ -8,7 +8,7 @@ import TestSupport
 
 let keyring = Keyring(Secret("a secret for tests"))
 
-/// The recording side of a node, which writes when the test says so.
+/// A node's recorder and writer, which the test flushes manually.
 struct TestNode {
     let recorder: TrafficRecorder
     let log = LogBook()
@@ -26,7 +26,7 @@ struct TestNode {
     }
 }
 
-/// Runs `body` with an empty store; the conformance tests show that Redis does the same.
+/// Runs `body` with an empty SQLite store, which the conformance tests show to be equivalent to Redis.
 func withStore(_ body: (SQLiteTrafficStore) async throws -> Void) async throws {
     try await Sandbox.with { sandbox in
         let store = SQLiteTrafficStore(folder: sandbox.path)

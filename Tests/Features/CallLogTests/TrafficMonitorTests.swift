@@ -7,7 +7,7 @@ import Testing
 @testable import CallLog
 
 @Suite struct TrafficMonitorTests {
-    @Test func `a node that starts late learns of a quota from what the others have written`() async throws {
+    @Test func `a new node detects an exhausted quota from other nodes' records`() async throws {
         try await withStore { store in
             var other = TestNode("b", store: store)
             other.call(errcode: 45009)
@@ -19,7 +19,7 @@ import Testing
         }
     }
 
-    @Test func `a node whose records are refused for long says so, and sends its alarms itself`() async throws {
+    @Test func `a node whose writes keep failing reports that and sends its own alarms`() async throws {
         try await withStore { store in
             var rejection = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a/send")
             rejection.errcode = 45009
@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `records that time out are an alarm, unless the whole store is away`(isStoreWorking: Bool) async throws {
+    func `write timeouts raise an alarm unless the whole store is down`(isStoreWorking: Bool) async throws {
         try await withStore { store in
             let alarms = await alarms(in: store, writeError: .timedOut, isStoreWorking: isStoreWorking)
 

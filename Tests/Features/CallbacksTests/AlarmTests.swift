@@ -11,7 +11,7 @@ import Testing
     private let node = NodeName("a")
     private let worker = Subscriber.ID(app: AppID("wx1"), name: "worker")
 
-    /// The alarms on a node whose report about one subscriber is as `change` makes it.
+    /// Returns a node's alarms after applying `change` to its report for one subscriber.
     private func alarms(
         for id: Subscriber.ID,
         replies: Subscriber.Replies = .ifInTime,
@@ -26,7 +26,7 @@ import Testing
         return InboxOverview(own: report, redis: nil).eventAlarms(in: try Directory(subscribers: subscribers), at: now)
     }
 
-    @Test func `the backlog is Redis's queue plus what each node holds beyond it`() {
+    @Test func `the backlog is the Redis queue plus each node's unqueued events`() {
         let own = NodeReport(node: node, queues: [crm: QueueReport(heldCount: 30, unqueuedCount: 2)])
         let other = NodeReport(node: NodeName("b"), queues: [crm: QueueReport(heldCount: 50, unqueuedCount: 10)])
         let redis = SharedQueue.Snapshot(queues: [crm: .init(count: 60, oldest: now)])
@@ -40,7 +40,7 @@ import Testing
         #expect(overview.unqueuedCount == 12)
     }
 
-    @Test func `an event that has waited five minutes is an alarm, with the last error`() throws {
+    @Test func `an event that has waited five minutes raises an alarm with the last error`() throws {
         #expect(try alarms(for: crm) { $0 = QueueReport(heldCount: 7, oldest: now - 299) } == [])
 
         let late = try alarms(for: crm) {
@@ -50,18 +50,18 @@ import Testing
         #expect(late == [.eventsWaiting(crm, count: 7, age: .seconds(300), .status(500))])
     }
 
-    @Test func `a loss is an alarm for an hour`() throws {
+    @Test func `lost events raise an alarm for an hour`() throws {
         #expect(try alarms(for: crm) { $0.lastLostAt = now - 3599 } == [.eventsLost(crm, count: 0)])
         #expect(try alarms(for: crm) { $0.lastLostAt = now - 3600 } == [])
     }
 
-    @Test func `a full queue is an alarm only for a pull subscriber`() throws {
+    @Test func `a full queue raises an alarm only for a pull subscriber`() throws {
         #expect(try alarms(for: crm) { $0 = QueueReport(heldCount: 1, isFull: true) } == [])
         #expect(try alarms(for: worker) { $0 = QueueReport(heldCount: 1, isFull: true) } == [.queueFull(worker)])
     }
 
     @Test(arguments: [(59, 3, false), (60, 0, false), (60, 3, true)])
-    func `events that only a stopped node has are an alarm after a minute`(
+    func `events stranded on a stopped node raise an alarm after a minute`(
         seconds: Int,
         count: Int,
         isAlarm: Bool
@@ -74,7 +74,7 @@ import Testing
         #expect(alarms == (isAlarm ? [.eventsStranded(other.node, count: count)] : []))
     }
 
-    @Test func `the alarm about the outbox's size comes at half of it`() {
+    @Test func `an outbox raises an alarm when it is half full`() {
         var overview = InboxOverview()
         overview.disk = InboxOverview.Usage(bytes: 49, maxBytes: 100)
         #expect(overview.diskAlarms(on: node, at: now) == [])
@@ -83,7 +83,7 @@ import Testing
         #expect(overview.diskAlarms(on: node, at: now) == [.outboxFilling(node, percent: 50)])
     }
 
-    @Test func `a missed reply stays an alarm although another failure follows`() throws {
+    @Test func `a later failure does not clear the alarm for a missed reply`() throws {
         func fail(_ queue: inout QueueReport) {
             queue.deliveries.lastMissedReply = DatedFailure(cause: .lateReply, at: now - 9)
             queue.deliveries.lastFailure = DatedFailure(cause: .noConnection, at: now)
@@ -94,8 +94,7 @@ import Testing
     }
 
     @Test(arguments: [(DeliveryFailure.status(500), true), (.status(502), false), (.noConnection, false)])
-    func `a reply to a retry is an alarm unless the bot was merely down`(failure: DeliveryFailure, isAlarm: Bool) throws
-    {
+    func `a reply to a retry raises an alarm unless the bot was down`(failure: DeliveryFailure, isAlarm: Bool) throws {
         let alarms = try alarms(for: bot) {
             $0.deliveries.lastFailure = DatedFailure(cause: failure, at: now - 1)
             $0.deliveries.lastReplyToRetryAt = now
@@ -104,7 +103,7 @@ import Testing
         #expect(alarms == (isAlarm ? [.replyDropped(bot, .replyToRetry)] : []))
     }
 
-    @Test func `a push that got no slot is an alarm for five minutes`() {
+    @Test func `a push that gets no slot raises an alarm for five minutes`() {
         var watch = RejectionWatch()
         watch.noteOverload(at: now)
 
@@ -120,7 +119,7 @@ import Testing
         #expect(overview.isSilent(node))
     }
 
-    @Test func `refusals are an alarm unless genuine pushes come between them, and for an hour at most`() {
+    @Test func `consecutive rejected pushes raise an alarm for up to an hour`() {
         var watch = RejectionWatch()
         for _ in 1...4 {
             watch.noteRejection(.wrongSignature, of: crm.app, at: now)

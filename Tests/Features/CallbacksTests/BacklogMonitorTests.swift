@@ -51,7 +51,7 @@ import Testing
         }
     }
 
-    @Test func `a stopped node is forgotten by all once its events are delivered`() async throws {
+    @Test func `all nodes drop a stopped node's report once its events are delivered`() async throws {
         try await withSharedQueue { queue, _ in
             try await withOutbox { first, _ in
                 try await withOutbox { second, _ in
@@ -72,9 +72,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a node that returns hours later has lost its events only if it has another outbox`(
-        isReadable: Bool
-    ) async throws {
+    func `a restarted node reports lost events only if its outbox was replaced`(isReadable: Bool) async throws {
         try await withSharedQueue { queue, _ in
             try await withOutbox { outbox, _ in
                 let outbox = isReadable ? outbox : Outbox(folder: "/dev/null/state", maxBytes: 1)
@@ -113,7 +111,7 @@ import Testing
         }
     }
 
-    @Test func `a node takes only its own events for an unknown subscriber out of Redis`() async throws {
+    @Test func `a node removes only its own events for an unknown subscriber from Redis`() async throws {
         try await withSharedQueue { queue, _ in
             try await withOutbox { outbox, _ in
                 let (_, relay) = try makeStore(outbox, queue)
@@ -121,7 +119,7 @@ import Testing
                 try await outbox.add(events: [events[0]], isOffered: true)
                 try await queue.add(events: events)
 
-                try await eventually("the row is back on the disk alone") {
+                try await eventually("the event is only on disk") {
                     await relay.reconcile(unreadable: [])
                     return try await outbox.summary().queues[bot]?.unqueuedCount == 1
                 }

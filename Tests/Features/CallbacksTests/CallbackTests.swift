@@ -33,8 +33,8 @@ import Testing
         ["Content-Length: 100000", "Expect: 100-continue"]
     )
 
-    /// Takes all of this address's slots for large bodies, for as long as the connections live.
-    private func holdBackLargeBodies(from node: TestServer) async throws -> [TestConnection] {
+    /// Occupies all of this address's slots for large bodies until the connections close.
+    private func stallLargeBodies(on node: TestServer) async throws -> [TestConnection] {
         var connections: [TestConnection] = []
         for _ in 0..<8 {
             let connection = try await node.connect()
@@ -45,7 +45,7 @@ import Testing
         return connections
     }
 
-    @Test func `the check of the URL gets the echo and nothing else`() async throws {
+    @Test func `URL verification returns only the echo string`() async throws {
         try await TestServer.with(Self.configuration()) { node in
             let reply = try await node.get(check)
 
@@ -66,7 +66,7 @@ import Testing
         }
     }
 
-    @Test func `all refusals look the same to the caller, and the log tells them apart`() async throws {
+    @Test func `all rejections get the same response, and the log records the cause`() async throws {
         try await TestServer.with(Self.configuration()) { node in
             let replies = [
                 try await push(to: node, at: "wx2"),
@@ -86,41 +86,41 @@ import Testing
         }
     }
 
-    @Test func `strangers who hold back large bodies keep no usual push out`() async throws {
+    @Test func `stalled large bodies do not block a normal push`() async throws {
         try await TestServer.with(Self.configuration()) { node in
-            let strangers = try await holdBackLargeBodies(from: node)
+            let stalled = try await stallLargeBodies(on: node)
 
             #expect(try await push(to: node).status == 200)
-            #expect(strangers.allSatisfy { $0.unreadText.isEmpty })
+            #expect(stalled.allSatisfy { $0.unreadText.isEmpty })
         }
     }
 
-    @Test func `a large push gets the slot of a body that does not arrive`() async throws {
+    @Test func `a large push takes over the slot of a stalled body`() async throws {
         try await TestServer.with(Self.configuration()) { node in
-            let strangers = try await holdBackLargeBodies(from: node)
+            let stalled = try await stallLargeBodies(on: node)
 
             #expect(try await push("<xml>\(String(repeating: "x", count: 20_000))</xml>", to: node).status == 200)
-            #expect(try await strangers[0].reply().status == 503)
+            #expect(try await stalled[0].reply().status == 503)
         }
     }
 
     @Test(.enabled(if: isLongRun))
-    func `only so many pushes are kept waiting in silence`() async throws {
+    func `the number of pushes held without a response is limited`() async throws {
         try await TestServer.with(Self.configuration()) { node in
-            var strangers = try await holdBackLargeBodies(from: node)
+            var stalled = try await stallLargeBodies(on: node)
             for _ in 0..<257 {
                 let connection = try await node.connect()
                 connection.write(largeHead)
-                strangers.append(connection)
+                stalled.append(connection)
             }
             try await eventually("one is rejected at once", within: .seconds(5)) {
-                strangers.suffix(257).contains { $0.unreadText.hasPrefix("HTTP/1.1 503") }
+                stalled.suffix(257).contains { $0.unreadText.hasPrefix("HTTP/1.1 503") }
             }
-            extendLifetime(strangers)
+            extendLifetime(stalled)
         }
     }
 
-    @Test func `a push that cannot be stored is not answered while WeChat waits`() async throws {
+    @Test func `a push that cannot be stored gets no response until WeChat times out`() async throws {
         let yaml = Self.configuration().replacing("subscribers: []", with: "subscribers: [{ id: a, client: root }]")
         try await TestServer.with(yaml) { node in
             let start = ContinuousClock.now
@@ -131,7 +131,7 @@ import Testing
         }
     }
 
-    @Test func `a body beyond the limit is refused unread`() async throws {
+    @Test func `an oversized body is rejected without being read`() async throws {
         try await TestServer.with(Self.configuration()) { node in
             let reply = try await node.send(http("POST /callback/wx1", ["Content-Length: 600000"]))
 
@@ -148,29 +148,29 @@ import Testing
         }
     }
 
-    @Test func `the public port serves callbacks on its own thread, and nothing for any key`() async throws {
+    @Test func `the public port runs on its own thread and serves no authenticated route`() async throws {
         try await Sandbox.with { sandbox in
             let port = try sandbox.port()
             try await TestServer.with(Self.configuration(node: "public: '127.0.0.1:\(port)'")) { node in
-                let outside = TestServer(
+                let publicNode = TestServer(
                     server: node.server,
                     provider: node.provider,
                     log: node.log,
                     port: port,
                     services: node.services
                 )
-                try await eventually("it listens") { (try? await outside.get("/livez"))?.status == 200 }
+                try await eventually("it listens") { (try? await publicNode.get("/livez"))?.status == 200 }
 
                 // The handler of `/livez` has read the state.
                 let handlersLoop = try #require(node.provider.with { $0.readersEventLoop })
                 #expect(!MultiThreadedEventLoopGroup.singleton.makeIterator().contains { $0 === handlersLoop })
 
-                #expect(try await outside.get(check).body == "42")
+                #expect(try await publicNode.get(check).body == "42")
                 let query = "?appid=wx1&secret=the-key-of-the-admin&grant_type=client_credential"
                 let others = node.server.http.routes.map(\.path).filter { !$0.hasPrefix("/callback") && $0 != "/livez" }
                 for path in others + ["/cgi-bin/menu/get", "/sns/userinfo", "/callback"] {
                     let target = path.replacing("{name}", with: "root") + query
-                    #expect(try await outside.get(target, key: "the-key-of-the-admin").status == 404, "\(path)")
+                    #expect(try await publicNode.get(target, key: "the-key-of-the-admin").status == 404, "\(path)")
                 }
             }
         }

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Callbacks
 
-/// The disk and Redis hand out events by the same rules.
+/// The outbox and the Redis queue follow the same rules for claiming events.
 @Suite struct ClaimTests {
     private struct Queue {
         let add: ([StoredEvent]) async throws -> Void
@@ -14,9 +14,9 @@ import Testing
         let retryNow: () async throws -> Void
         let due: () async throws -> Set<Subscriber.ID>
 
-        /// The numbers of the events that a claim brings.
+        /// Claims events and returns their numbers.
         ///
-        /// It lasts a minute, so that it does not expire in the test.
+        /// The claim lasts a minute so that it does not expire during the test.
         func take(_ limit: Int = 100, first: Claim.Kind = .new) async throws -> [Int] {
             try await claim(Claim(limit: limit, duration: .seconds(60), first: first)).numbers
         }
@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test(arguments: sources)
-    func `new events come once, in the order of their arrival`(source: Lane.Source) async throws {
+    func `new events are claimed once, in arrival order`(source: Lane.Source) async throws {
         try await withQueue(in: source) { queue in
             try await queue.add([event(3), event(1), event(3), event(9, for: bot)])
             try await queue.add([event(2)])
@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test(arguments: sources)
-    func `the retry that is due first comes first, however old the others are`(source: Lane.Source) async throws {
+    func `retries are ordered by due time rather than age`(source: Lane.Source) async throws {
         try await withQueue(in: source) { queue in
             try await queue.add((1...200).map { event($0) })
             try await queue.settle((1...199).map { .postponed(event($0).key, by: .zero) })
@@ -86,8 +86,7 @@ import Testing
     }
 
     @Test(arguments: sources)
-    func `a claim begins with the kind that it asks for, and fills up with the other`(source: Lane.Source) async throws
-    {
+    func `a claim returns the requested kind first, then the other kind`(source: Lane.Source) async throws {
         try await withQueue(in: source) { queue in
             try await queue.add((1...4).map { event($0) })
             try await queue.settle([
@@ -100,7 +99,7 @@ import Testing
     }
 
     @Test(arguments: sources)
-    func `a claim that nobody renews expires`(source: Lane.Source) async throws {
+    func `a claim expires unless it is renewed`(source: Lane.Source) async throws {
         try await withQueue(in: source) { queue in
             try await queue.add([event(1)])
             _ = try await queue.claim(Claim(limit: 1, duration: .milliseconds(50)))
@@ -110,7 +109,7 @@ import Testing
     }
 
     @Test(arguments: sources)
-    func `retry now ends a wait`(source: Lane.Source) async throws {
+    func `retryNow makes a postponed event due`(source: Lane.Source) async throws {
         try await withQueue(in: source) { queue in
             try await queue.add([event(1)])
             try await queue.settle([.postponed(event(1).key, by: .seconds(100))])

@@ -1,8 +1,8 @@
 import KeeperConfiguration
 
 extension Directory {
-    /// Has one app, `wx1`, in plain mode.
-    /// - Parameter subscribers: YAML mappings, with commas between them.
+    /// Creates a directory with one app, `wx1`, in plain mode.
+    /// - Parameter subscribers: Comma-separated YAML mappings.
     convenience init(subscribers: String) throws {
         let yaml = """
             apps:

@@ -12,7 +12,7 @@ import Testing
         #"{"Content":"<!DOCTYPE \"Encrypt\":\"no\"", "encrypt" : "a\u002Bb/c="}"#,
         "<xml><Content><![CDATA[a[b[0]]>1 <Encrypt> <!DOCTYPE]]></Content><Encrypt>a+b/c=</Encrypt></xml>",
     ])
-    func `the ciphertext is found whatever else the body has`(body: String) {
+    func `the ciphertext is found regardless of the other fields`(body: String) {
         #expect(CiphertextScanner.ciphertext(in: Array(body.utf8)) == "a+b/c=")
     }
 
@@ -23,12 +23,12 @@ import Testing
         "<!DOCTYPE xml [<!ENTITY e 'abc'>]><xml><Encrypt>&e;</Encrypt></xml>",
         "<!DOCTYPE xml [<!ENTITY e SYSTEM 'file:///etc/passwd'>]><xml><Encrypt>&e;</Encrypt></xml>",
     ])
-    func `a body without Base64 in it or with a DOCTYPE has none`(body: String) {
+    func `no ciphertext is found in a body that lacks Base64 or has a DOCTYPE`(body: String) {
         #expect(CiphertextScanner.ciphertext(in: Array(body.utf8)) == nil)
     }
 
     @Test(arguments: [(depth: 100, times: 1), (1, 6000)])
-    func `a document with too many elements is not read to its end`(depth: Int, times: Int) {
+    func `parsing stops when a document has too many elements`(depth: Int, times: Int) {
         let nest = String(repeating: "<a>", count: depth) + String(repeating: "</a>", count: depth)
         let nesting = String(repeating: nest, count: times)
 

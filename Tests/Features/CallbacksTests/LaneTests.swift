@@ -10,7 +10,7 @@ import Testing
         (0..<count).map { event($0, at: start - age) }
     }
 
-    @Test func `it claims as many events as it can send`() {
+    @Test func `a lane claims only as many events as it can send`() {
         var lane = Lane()
         lane.add(events(lane.room(at: start), age: 60), at: start)
         var count = 0
@@ -24,23 +24,23 @@ import Testing
         #expect(lane.room(at: start + 1) == 1)
     }
 
-    @Test func `a subscriber that is down gets only so many tries a second`() {
+    @Test func `attempts are rate limited while a subscriber is down`() {
         var lane = Lane()
-        var tries = 0
-        while lane.room(at: start) > 0, tries < 1000 {
+        var attempts = 0
+        while lane.room(at: start) > 0, attempts < 1000 {
             lane.add(events(lane.room(at: start), age: 60), at: start)
             while let event = lane.next(at: start) {
                 lane.finish(event.id, failure: .noConnection, at: start)
-                tries += 1
+                attempts += 1
             }
         }
 
-        #expect(tries == 48)
+        #expect(attempts == 48)
         #expect(lane.room(at: start + 1) == 16)
-        #expect(lane.room(at: start - 3600) == 16, "a clock that is set back must not prolong the rest")
+        #expect(lane.room(at: start - 3600) == 16, "setting the clock back must not extend the pause")
     }
 
-    @Test func `each kind of event in each place gets its turn`() {
+    @Test func `claims rotate through every source and kind of event`() {
         var lane = Lane()
         var turns: Set<String> = []
         for number in 1...4 {
@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test(arguments: [(0.0, 1), (10, 5), (86_400, 25)])
-    func `tries are a second apart at first, and never thirty`(age: TimeInterval, seconds: Int) {
+    func `the backoff starts at one second and stays below thirty`(age: TimeInterval, seconds: Int) {
         #expect(StoredEvent.backoff(receivedAt: start - age, now: start) == .seconds(seconds))
     }
 }

@@ -25,11 +25,11 @@ import Testing
         ("<xml><MsgType>link</MsgType><Title><![CDATA[a[b[0]]>1]]></Title></xml>", "link"),
         ("<xml><MsgType>link</MsgType><Title><![CDATA[]]></Title><Event>subscribe</Event></xml>", "link"),
     ])
-    func `the type is the event, or else the kind of message`(message: String, type: String) {
+    func `the type is the event name, falling back to the message type`(message: String, type: String) {
         #expect(MessageHead(of: Array(message.utf8)).type == type)
     }
 
-    @Test func `types match the kind or the event in any case, and a message that cannot be read goes to all`() {
+    @Test func `a type filter ignores case, matches MsgType or Event, and passes malformed messages`() {
         let click = MessageHead(of: Array("<xml><MsgType>event</MsgType><Event>CLICK</Event></xml>".utf8))
 
         #expect([[], ["click"], ["event"], ["text"]].map(click.isAmong) == [true, true, true, false])
@@ -37,7 +37,7 @@ import Testing
         #expect(MessageHead(of: Array("<xml><MsgType>event</MsgType>]]><Event>CLICK".utf8)).isAmong(["click"]))
     }
 
-    @Test func `a reply is sealed as in WeChat's example, and opens again`() {
+    @Test func `an encrypted reply matches WeChat's example and round-trips`() {
         let message = Array(#"{"demo_resp":"good luck"}"#.utf8)
         let body = PassiveReply.body(with: message, as: .json, keys: keys, stamp: stamp)
 
@@ -46,7 +46,7 @@ import Testing
         #expect(PassiveReply(body: body, keys: keys) == .message(message))
     }
 
-    @Test func `a reply under another token is unusable`() {
+    @Test func `a reply signed with a different token is invalid`() {
         let body = PassiveReply.body(with: Array("<xml/>".utf8), as: .xml, keys: keys, stamp: stamp)
         let otherKeys = CallbackKeys(token: "BBBBB", aesKey: Vector.weChatKey, receiver: "wxba5fad812f8e6fb9")
 
@@ -56,12 +56,12 @@ import Testing
     @Test(arguments: [
         "ok", "<!DOCTYPE html><html><body>Hello</body></html>", "<br /><b>Warning</b>: in index.php", "{",
     ])
-    func `what is neither a message nor success is unusable`(body: String) {
+    func `a body that is neither a message nor success is invalid`(body: String) {
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == nil)
     }
 
     @Test(arguments: ["", "success", "success\n", "SUCCESS", "Success", "\"success\"", "\"\"", "\u{FEFF}success"])
-    func `a program with nothing to say is understood`(body: String) {
+    func `an empty body or any variant of success means no reply`(body: String) {
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == .nothing)
     }
 }

@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    @Test func `at the limit the largest queue loses its oldest events, and they are counted`() async throws {
+    @Test func `a full outbox drops and counts the oldest events of the largest queue`() async throws {
         try await withOutbox(maxBytes: 100_000) { outbox, _ in
             try await outbox.add(events: [event(0, for: bot, at: .now - 99)])
             try await outbox.add(events: (1...12).map { event($0, size: 10_000, at: .now - 50 + Double($0)) })
@@ -27,7 +27,7 @@ import Testing
         }
     }
 
-    @Test func `receipts take a quarter of the limit at most`() async throws {
+    @Test func `receipts use at most a quarter of the size limit`() async throws {
         try await withOutbox(maxBytes: 51_200) { outbox, _ in
             for batch in 0..<5 {
                 let events = try await outbox.add(events: (0..<100).map { event(batch * 100 + $0) })
@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test func `a drained outbox gives its space back to the disk`() async throws {
+    @Test func `a drained outbox releases its disk space`() async throws {
         try await withOutbox { outbox, folder in
             let events = try await outbox.add(events: (1...20).map { event($0, size: 100_000) })
             try await outbox.apply(events.map { .settle(.delivered($0.key)) })
@@ -71,7 +71,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `events outlast their folder being emptied or replaced with a copy`(isCopied: Bool) async throws {
+    func `events survive when their files are deleted or replaced with copies`(isCopied: Bool) async throws {
         try await withOutbox { outbox, folder in
             try await outbox.add(events: [event(1)])
             for name in try FileManager.default.contentsOfDirectory(atPath: folder) {
@@ -90,11 +90,11 @@ import Testing
         }
     }
 
-    @Test func `events are salvaged from a file that is damaged elsewhere`() async throws {
+    @Test func `events are recovered from a partly corrupt file`() async throws {
         try await withOutbox { outbox, folder in
             try await outbox.add(events: [event(1)])
             await outbox.close()
-            // The table of notes is created last, so it has the last page.
+            // The notes table is created last, so it occupies the last page.
             let file = URL(filePath: folder + "/outbox.sqlite")
             var bytes = try Data(contentsOf: file)
             bytes[bytes.count - 4096] = 0xff
@@ -116,7 +116,7 @@ import Testing
         }
     }
 
-    @Test func `a damaged file is set aside, and the summary says so`() async throws {
+    @Test func `a damaged file is moved aside and reported in the summary`() async throws {
         try await withOutbox { outbox, folder in
             try String(repeating: "nonsense", count: 1000).write(
                 toFile: folder + "/outbox.sqlite",

@@ -20,7 +20,7 @@ import Testing
         #expect(PushVerdict(for: try push(replies: replies), storedAs: nil) == .silence)
     }
 
-    @Test func `a replier is asked only about an event that is claimed for it`() throws {
+    @Test func `the replier is called only for an event that was claimed for it`() throws {
         let push = try push(replies: .ifInTime)
 
         #expect(PushVerdict(for: push, storedAs: .claimed) == .replyIfInTime(try #require(push.replier)))
@@ -29,13 +29,13 @@ import Testing
     }
 
     @Test(arguments: [Arrival.Outcome.stored, .duplicate, nil])
-    func `a subscriber that alone replies is asked whatever the store says`(outcome: Arrival.Outcome?) throws {
+    func `replies: only calls the subscriber regardless of the storage outcome`(outcome: Arrival.Outcome?) throws {
         let push = try push(replies: .only)
 
         #expect(PushVerdict(for: push, storedAs: outcome) == .replyOnly(try #require(push.replier)))
     }
 
-    @Test func `in plain mode nobody is asked unless the signature is known to be new`() throws {
+    @Test func `in plain mode the replier is called only if the signature is known to be new`() throws {
         let push = try push(replies: .only, isPlain: true)
 
         #expect(PushVerdict(for: push, storedAs: .reusedSignature) == .reusedSignature)

@@ -10,8 +10,8 @@ import Testing
 @testable import Callbacks
 
 @Suite struct ReplySlotTests {
-    /// Runs a broker whose replying subscriber rejects connections, and gives it three pushes in turn.
-    private func pushThrice(
+    /// Sends three consecutive pushes to a broker whose replying subscriber refuses connections.
+    private func pushThreeTimes(
         slots: Int,
         queue: SharedQueue?,
         then check: (EventBroker) async throws -> Void
@@ -40,18 +40,18 @@ import Testing
         }
     }
 
-    @Test func `settlements that wait for Redis do not use up the slots for replies`() async throws {
+    @Test func `settlements that are blocked on Redis do not exhaust the reply slots`() async throws {
         try await withSharedQueue { queue, server in
             try await server.run("CLIENT", "PAUSE", "3000")
-            try await pushThrice(slots: 2, queue: queue) { broker in
+            try await pushThreeTimes(slots: 2, queue: queue) { broker in
                 #expect(broker.deliveryCounts["failed", default: 0] >= 3)
             }
         }
     }
 
     @Test func `a push that gets no slot counts as a missed reply`() async throws {
-        try await pushThrice(slots: 0, queue: nil) { broker in
-            try await eventually("the overview has it") {
+        try await pushThreeTimes(slots: 0, queue: nil) { broker in
+            try await eventually("the overview shows the missed reply") {
                 broker.overview.queue(of: bot).deliveries.lastMissedReply?.cause == .busy
             }
         }

@@ -8,11 +8,11 @@ import Testing
         let age: TimeInterval
     }
 
-    private struct Ending {
-        static let quick = Ending(seconds: 1, isDelivered: true)
-        static let slow = Ending(seconds: 30, isDelivered: true)
-        static let rejection = Ending(seconds: 1, isDelivered: false)
-        static let timeout = Ending(seconds: 60, isDelivered: false)
+    private struct Outcome {
+        static let quick = Outcome(seconds: 1, isDelivered: true)
+        static let slow = Outcome(seconds: 30, isDelivered: true)
+        static let rejection = Outcome(seconds: 1, isDelivered: false)
+        static let timeout = Outcome(seconds: 60, isDelivered: false)
 
         let seconds: TimeInterval
         let isDelivered: Bool
@@ -28,21 +28,21 @@ import Testing
         return window
     }
 
-    /// Sends a backlog in rounds whose events end together, and returns how many went in each.
-    private func widths(ofRounds rounds: [Ending]) -> [Int] {
+    /// Sends a backlog in rounds whose events finish together, and returns the number sent in each round.
+    private func widths(ofRounds rounds: [Outcome]) -> [Int] {
         var window = window(ages: Array(repeating: 60, count: 200))
         var now = start
-        return rounds.map { ending in
+        return rounds.map { outcome in
             let sent = Array(AnyIterator { window.next(at: now) })
-            now += ending.seconds
+            now += outcome.seconds
             for event in sent {
-                window.finish(event.id, isDelivered: ending.isDelivered, at: now)
+                window.finish(event.id, isDelivered: outcome.isDelivered, at: now)
             }
             return sent.count
         }
     }
 
-    @Test func `an event waits for the answer to the one before it`() {
+    @Test func `an event waits for the response to the previous one`() {
         var window = window(ages: [0, 0])
 
         #expect(window.next(at: start)?.id == 0)
@@ -52,14 +52,14 @@ import Testing
     }
 
     @Test(arguments: [0, -3600.0])
-    func `it waits ten seconds at most, whatever another machine's clock says`(age: TimeInterval) {
+    func `an event waits at most ten seconds, even with clock skew`(age: TimeInterval) {
         var window = window(ages: [age, age])
         _ = window.next(at: start)
 
         #expect(window.next(at: start + 10)?.id == 1)
     }
 
-    @Test func `a backlog goes out sixteen at a time`() {
+    @Test func `a backlog is sent sixteen events at a time`() {
         var window = window(ages: Array(repeating: 60, count: 100))
         for id in 0..<16 {
             #expect(window.next(at: start)?.id == id)
@@ -70,8 +70,8 @@ import Testing
         #expect(window.next(at: start + 30)?.id == 16)
     }
 
-    @Test func `a window full of timeouts narrows to four, and only quick answers widen it again`() {
-        let rounds: [Ending] = [
+    @Test func `the window shrinks to four if all events time out, and grows only on fast responses`() {
+        let rounds: [Outcome] = [
             .quick, .rejection, .timeout, .timeout, .slow, .rejection, .quick, .quick, .quick, .quick,
         ]
 
@@ -79,11 +79,11 @@ import Testing
     }
 
     @Test(arguments: [(1.0, 16), (30, 11)])
-    func `a few timeouts narrow it only after a slow answer`(answerSeconds: TimeInterval, room: Int) {
+    func `a few timeouts shrink the window only after a slow response`(responseSeconds: TimeInterval, room: Int) {
         var window = window(ages: Array(repeating: 60, count: 6))
         let sent = Array(AnyIterator { window.next(at: start) })
 
-        window.finish(sent[0].id, isDelivered: true, at: start + answerSeconds)
+        window.finish(sent[0].id, isDelivered: true, at: start + responseSeconds)
         for event in sent.dropFirst() {
             window.finish(event.id, isDelivered: false, at: start + 60)
         }
@@ -91,7 +91,7 @@ import Testing
         #expect(window.room == room)
     }
 
-    @Test func `new events that are claimed with a backlog do not hold it up`() {
+    @Test func `new events in the same claim do not delay a backlog`() {
         var window = window(ages: [0, 0, 60])
 
         for id in 0...2 {

@@ -12,7 +12,7 @@ import Testing
         ["sizes", "due", "receipts", "reports", "notes", "losses"] + ["", ":ids", ":due"].map { "queue:wx1/crm\($0)" }
     private let prefix = "wxkeeper:{prod}:events:"
 
-    /// Offers events until the queue is full, and returns how many it has taken.
+    /// Offers events until the queue is full, and returns the number accepted.
     private func fill(_ queue: SharedQueue, for subscriber: Subscriber.ID, size: Int = 700) async throws -> Int {
         var count = 0
         while true {
@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test(arguments: keys, [false, true])
-    func `whichever key is lost or overwritten, a queued event is delivered and then done`(
+    func `queued events are delivered after any key is deleted or overwritten`(
         key: String,
         isOverwritten: Bool
     ) async throws {
@@ -36,7 +36,7 @@ import Testing
                 isOverwritten
                 ? try await server.run("SET", prefix + key, "nonsense") : try await server.run("DEL", prefix + key)
 
-            // As a node does, offer only what Redis says that it lacks.
+            // Like a node, offer only the events that Redis reports as missing.
             let statuses = try await queue.statuses(of: events.map(\.key))
             try await queue.add(events: zip(events, statuses).filter { $1 == .missing }.map(\.0))
             #expect(try await queue.subscribersWithDueEvents() == [crm])
@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test(arguments: [60, 700, 2100, 33_000])
-    func `Redis allocates no more than we count`(size: Int) async throws {
+    func `the size estimate is an upper bound on Redis's memory usage`(size: Int) async throws {
         try await withSharedQueue(budget: 8 << 20) { queue, server in
             let count = try await fill(queue, for: crm, size: size)
             try await queue.settle((0..<count / 2).map { .delivered(event($0).key) })
@@ -73,7 +73,7 @@ import Testing
         }
     }
 
-    @Test func `with the budget used up, acknowledging still leaves a receipt`() async throws {
+    @Test func `an acknowledgement stores a receipt even if the budget is exhausted`() async throws {
         try await withSharedQueue(budget: 2400) { queue, _ in
             #expect(try await queue.add(events: [event(1, size: 500), event(2, for: bot)]) == [.added, .missing])
             try await queue.settle((10...20).map { .delivered(event($0).key) })
@@ -102,7 +102,7 @@ import Testing
         }
     }
 
-    @Test func `what a lost node has left expires without a receipt`() async throws {
+    @Test func `events left by a lost node expire without a receipt`() async throws {
         try await withSharedQueue { queue, _ in
             try await queue.add(events: [event(1, at: .now - 3 * 86_400 - 60), event(2)])
 
@@ -111,7 +111,7 @@ import Testing
         }
     }
 
-    @Test func `a Redis that is out of memory takes no event, but lets them leave`() async throws {
+    @Test func `the queue rejects new events but still drains when Redis is out of memory`() async throws {
         try await withSharedQueue { queue, server in
             try await queue.add(events: [event(1), event(2)])
             try await server.run("CONFIG", "SET", "maxmemory", "1")
@@ -142,7 +142,7 @@ import Testing
         }
     }
 
-    @Test func `the documented ACL has every command of the script`() throws {
+    @Test func `the documented ACL allows every command in the script`() throws {
         let script = try readFile(repositoryPath + "/Sources/Features/Callbacks/Storing/queue.lua")
         let used = script.matches(of: /redis\.p?call\('(\w+)'/).map { "+" + $0.1.lowercased() }
 

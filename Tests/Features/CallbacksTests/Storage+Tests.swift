@@ -31,7 +31,7 @@ func withOutbox(maxBytes: Int = 64 << 20, _ body: (Outbox, _ folder: String) asy
 }
 
 extension Outbox {
-    /// Adds each event as a push of its own, and returns those that were new.
+    /// Adds each event as a separate push, and returns the new ones.
     @discardableResult
     func add(events: [StoredEvent], isOffered: Bool = false) async throws -> [StoredEvent] {
         let additions = try await add(events.map { (Arrival(eventID: $0.id, events: [$0]), isOffered) })
@@ -42,7 +42,7 @@ extension Outbox {
     }
 }
 
-/// Runs `body` with a store on a server of its own, logged in as the user that `acl` creates, if any.
+/// Runs `body` with a store on a dedicated server, authenticated as the user that `acl` creates, if any.
 func withRedisStore(acl: [String] = [], _ body: (RedisStore, RedisServer) async throws -> Void) async throws {
     try await withRedisServer { server in
         var endpoint = RedisEndpoint(host: "127.0.0.1", port: server.port)

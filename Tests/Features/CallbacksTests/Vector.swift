@@ -1,4 +1,4 @@
-/// Known answers: the examples in WeChat's and WeCom's documentation, one from WxJava's tests, and one of our own.
+/// Test vectors: the examples in WeChat's and WeCom's documentation, one from WxJava's tests, and one of our own.
 struct Vector {
     static let weChatKey = String(repeating: "A", count: 43)
     static let weComKey = "jWmYm7qr5nMoAUwZRjGtBxmz3KA1tkAj3ykkR6q2B2C"
@@ -59,7 +59,7 @@ struct Vector {
             """
     )
 
-    /// WeCom's check of the URL; the spare bits of its key are not zero.
+    /// WeCom's URL verification, whose Base64 key has nonzero trailing bits.
     static let weComCheck = Vector(
         aesKey: weComKey,
         receiver: "wx5823bf96d3bd56c7",
@@ -101,7 +101,7 @@ struct Vector {
         ciphertext: "jn1L23DB+6ELqJ+6bruv21Y6MD7KeIfP82D6gU39rmkgczbWwt5+3bnyg5K55bgVtVzd832WzZGMhkP72vVOfg=="
     )
 
-    /// Content that fills its blocks gets 32 bytes of padding.
+    /// Block-aligned content gets 32 bytes of padding.
     static let fullPadding = Vector(
         aesKey: weChatKey,
         receiver: "wxba5fad812f8e6fb9",

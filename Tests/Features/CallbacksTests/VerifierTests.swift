@@ -6,7 +6,7 @@ import Testing
 @testable import Callbacks
 @testable import HTTPServer
 
-/// A request as the documentation gives it, which a test may spoil.
+/// An example request from the documentation, which tests can modify.
 private struct Push {
     var token = "AAAAA"
     var aesKey: String? = Vector.weChatKey
@@ -69,10 +69,10 @@ private struct Push {
 }
 
 @Suite struct VerifierTests {
-    // MARK: The check of the URL
+    // MARK: URL verification
 
     @Test(arguments: [Vector.weChatKey, nil])
-    func `WeChat's check is echoed in every mode`(aesKey: String?) throws {
+    func `WeChat's echo string is returned in every mode`(aesKey: String?) throws {
         let query = "timestamp=1714036504&nonce=1514711492&signature=f464b24fc39322e44b38aa78f5edd27bd1441696"
         let check = Push(aesKey: aesKey, query: query)
 
@@ -80,14 +80,14 @@ private struct Push {
         #expect(throws: CallbackRejection.wrongSignature) { try check.with { $0.token = "B" }.answer(toCheckWith: "1") }
     }
 
-    @Test func `WeCom's check is opened`() throws {
+    @Test func `WeCom's echo string is decrypted`() throws {
         let query = "timestamp=1409659589&nonce=263014780&msg_signature=5c45ff5e21c57e6ad56bac8758b79b1d9ac89fd3"
         let check = Push.weCom.with { $0.query = query }
 
         #expect(try check.answer(toCheckWith: Vector.weComCheck.ciphertext) == "1616140317555161061")
     }
 
-    @Test func `a smart robot's check is recognized by its empty receiver`() throws {
+    @Test func `a smart robot is recognized by its empty receiver`() throws {
         let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weComKey)))
         let echo = cipher.seal(Array("42".utf8), for: "", random: Array("0123456789abcdef".utf8))
         let signature = CallbackKeys(token: Push.weCom.token).signature(of: ["1", "2", echo])
@@ -96,7 +96,7 @@ private struct Push {
         #expect(throws: CallbackRejection.noReceiver) { try check.answer(toCheckWith: echo) }
     }
 
-    @Test func `a captured push is not opened for whoever sends it as a check`() throws {
+    @Test func `URL verification cannot be used to decrypt a captured push`() throws {
         let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weComKey)))
         let message = Array("<xml><Content>confidential</Content></xml>".utf8)
         let ciphertext = cipher.seal(message, for: Push.weCom.receiver, random: Array("0123456789abcdef".utf8))
@@ -108,14 +108,14 @@ private struct Push {
 
     // MARK: Pushes
 
-    @Test func `a push gives its message unchanged`() throws {
+    @Test func `a valid push yields the original message`() throws {
         #expect(try Push.plain.message() == Push.plain.body)
         #expect(try Push().message() == Vector.safePush.message)
         #expect(try Push.platform.message() == Vector.platformPush.message)
         #expect(try Push.weCom.message() == Vector.weComPush.message)
     }
 
-    @Test func `each wrong setting has its own refusal`() {
+    @Test func `each wrong setting causes a distinct error`() {
         #expect(throws: CallbackRejection.wrongSignature) { try Push(token: "BBBBB").message() }
         #expect(throws: CallbackRejection.wrongSignature) { try Push.plain.with { $0.token = "BBBBB" }.message() }
         #expect(throws: CallbackRejection.wrongKey) { try Push(aesKey: Vector.weComKey).message() }
@@ -128,18 +128,18 @@ private struct Push {
         #expect(throws: CallbackRejection.wrongSignature) { try swapped.message() }
     }
 
-    @Test func `a plain signature does not pass for that of an empty envelope`() {
+    @Test func `a plain signature is not valid for an empty envelope`() {
         let query = Push.plain.query.replacing("signature", with: "msg_signature")
 
         #expect(throws: CallbackRejection.malformed) { try Push(query: query, body: "<xml><Encrypt/></xml>").message() }
     }
 
-    @Test func `an app with a key takes no plain push`() {
+    @Test func `an app with an AES key rejects plaintext pushes`() {
         #expect(throws: CallbackRejection.notSealed) { try Push.plain.with { $0.aesKey = Vector.weChatKey }.message() }
     }
 
     @Test(arguments: [(isPlain: false, age: 4 * 3600), (false, -300), (true, 300), (true, -300)])
-    func `a timestamp is good up to a limit, and not a second beyond`(isPlain: Bool, age: Int) throws {
+    func `a timestamp is accepted at the limit and rejected one second past it`(isPlain: Bool, age: Int) throws {
         var push = isPlain ? Push.plain : Push()
         push.now += age
         _ = try push.message()

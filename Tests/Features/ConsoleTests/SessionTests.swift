@@ -12,7 +12,7 @@ import Testing
     private let json = "Content-Type: application/json"
     private let configuration = TestConfiguration.standard + TestConfiguration.client("root", "can: [admin]")
 
-    @Test func `a login opens the paths for operators, and no token or call`() async throws {
+    @Test func `a session grants access to operator routes, but not to tokens or the gateway`() async throws {
         try await TestServer.with(configuration + TestConfiguration.unreachableWeChat) { node in
             let cookie = try await logIn(as: "root", at: node)
 
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test func `another site's cookie in Chinese does not hide ours`() async throws {
+    @Test func `the session cookie is found next to a non-ASCII cookie`() async throws {
         try await TestServer.with(configuration) { node in
             let cookie = try await logIn(as: "root", at: node)
 
@@ -48,14 +48,14 @@ import Testing
             #expect(login.header("Set-Cookie")?.hasSuffix("; HttpOnly; SameSite=Strict") == true)
             let cookie = try await logIn(as: "root", at: node)
 
-            let foreignPage = [cookie, json, "Origin: http://localhost:8080"]
-            #expect(try await node.post("/admin/clients/shop/rotate", "{}", headers: foreignPage).status == 403)
+            let crossOrigin = [cookie, json, "Origin: http://localhost:8080"]
+            #expect(try await node.post("/admin/clients/shop/rotate", "{}", headers: crossOrigin).status == 403)
             let form = [cookie, "Content-Type: text/plain"]
             #expect(try await node.post("/admin/clients/shop/rotate", "{}", headers: form).status == 403)
         }
     }
 
-    @Test func `behind a proxy with TLS, the cookie is for TLS only`() async throws {
+    @Test func `the cookie is marked Secure behind a TLS proxy`() async throws {
         try await TestServer.with { node in
             let login = try await node.post(
                 "/login",
@@ -67,17 +67,17 @@ import Testing
         }
     }
 
-    @Test func `only a key that can observe logs in`() async throws {
+    @Test func `logging in requires the observe permission`() async throws {
         try await TestServer.with { node in
-            let program = try await node.post("/login", #"{"key":"shop-key"}"#, headers: [json])
-            let stranger = try await node.post("/login", #"{"key":"no-such-key"}"#, headers: [json])
+            let withoutPermission = try await node.post("/login", #"{"key":"shop-key"}"#, headers: [json])
+            let unknownKey = try await node.post("/login", #"{"key":"no-such-key"}"#, headers: [json])
 
-            #expect(program.status == 403)
-            #expect(stranger.status == 401)
+            #expect(withoutPermission.status == 403)
+            #expect(unknownKey.status == 401)
         }
     }
 
-    @Test func `a browser gets the page with its form, and is never asked for a password`() async throws {
+    @Test func `a browser gets the login form instead of a Basic authentication prompt`() async throws {
         try await TestServer.with { node in
             let page = try await node.get("/", headers: ["Accept: text/html"])
             let poll = try await node.get("/status", headers: ["Sec-Fetch-Site: same-origin"])
@@ -89,7 +89,7 @@ import Testing
         }
     }
 
-    @Test func `a session ends with its time and with its key, and cannot be altered`() throws {
+    @Test func `a session is invalid once it or its key expires, or if it is tampered with`() throws {
         var configuration = try Configuration(yaml: configuration)
         let directory = Directory(configuration)
         let sessions = Sessions(keyring: Keyring(Secret("secret")))
@@ -106,7 +106,7 @@ import Testing
         #expect(sessions.holder(of: cookie, in: Directory(configuration), at: 1000) == nil)
     }
 
-    /// Returns the header that a browser would send from then on.
+    /// Logs in and returns the `Cookie` header that a browser would send afterwards.
     private func logIn(as client: String, at node: TestServer) async throws -> String {
         let reply = try await node.post("/login", #"{"key":"\#(client)-key"}"#, headers: [json])
         let cookie = try #require(reply.header("Set-Cookie")).prefix { $0 != ";" }

@@ -13,10 +13,10 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// What a client that can `observe` gets to see.
+/// Tests the routes that require the `observe` permission.
 @Suite struct StatusTests {
     @Test(arguments: ["/", "/status", "/history", "/metrics"])
-    func `looking needs the right to observe`(path: String) async throws {
+    func `status routes require the observe permission`(path: String) async throws {
         try await TestServer.with { node throws in
             #expect(try await node.get(path).status == 401)
             #expect(try await node.get(path, key: "shop-key").status == 403)
@@ -33,7 +33,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `concerns are grouped, with the gravest first`(isLeader: Bool) async throws {
+    func `concerns are grouped and sorted by severity`(isLeader: Bool) async throws {
         try await TestServer.with { node in
             if !isLeader {
                 node.provider.with { $0.snapshot.node.holder?.incarnation += 1 }
@@ -60,7 +60,7 @@ import Testing
         }
     }
 
-    @Test func `apps that were refused for different addresses are separate concerns`() async throws {
+    @Test func `apps that were rejected for different addresses are separate concerns`() async throws {
         try await TestServer.with { node in
             node.failFetch(of: "crm", losingToken: true, address: "203.0.113.1")
             node.failFetch(of: "hr", losingToken: true, address: "203.0.113.2")
@@ -90,7 +90,7 @@ import Testing
     }
 
     @Test(arguments: ["limit=0", "limit=1001", "page=-1", "page=9223372036854775807", "sort=size"])
-    func `a query out of range is refused`(query: String) async throws {
+    func `an out-of-range query parameter is rejected`(query: String) async throws {
         try await TestServer.with { node in
             let reply = try await node.get("/status?\(query)", key: "watcher-key")
             #expect(reply.status == 400)
@@ -112,7 +112,7 @@ import Testing
         }
     }
 
-    @Test func `a flood of status requests is refused, and delays no read`() async throws {
+    @Test func `excess status requests are rejected and do not block reads`() async throws {
         try await TestServer.with { node in
             // Block the queue, so that the requests pile up behind it.
             let queue = node.server.resources.renderQueue
@@ -144,7 +144,7 @@ import Testing
         }
     }
 
-    @Test func `the history is translated, and names apps`() async throws {
+    @Test func `the history is localized and shows app names`() async throws {
         var entry = HistoryEntry(.forcedRefresh(client: "admin"))
         entry.app = CredentialID(AppID("wx1"))
         try await TestServer.with { node in

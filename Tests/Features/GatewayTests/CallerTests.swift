@@ -3,13 +3,13 @@ import Testing
 
 @testable import ServerFixtures
 
-/// Who may send what through the gateway.
+/// Tests the gateway's authentication and authorization.
 @Suite struct CallerTests {
     private let bot = TestConfiguration.client("bot", "apps: [wx1], can: [call, login, observe]")
     private let basicLogin = basicAuthorization("bot", "bot-key")
 
     @Test(arguments: ["/cgi-bin/menu/get?access_token=bot-key&", "/sns/userinfo?", "/cgi-bin/webhook/send?"])
-    func `no key, pass or debug flag reaches WeChat, under whatever name`(start: String) async throws {
+    func `keys, passes and debug flags are stripped from any query parameter`(start: String) async throws {
         let otherKey = "a-key-of-another-client"
         let clients = [
             bot,
@@ -48,16 +48,16 @@ import Testing
     }
 
     @Test(arguments: ["/tcb/getqcloudtoken", "/tcb/getcodesecret", "/tcb/uploadfile", "/wxa/getsnticket"])
-    func `a path that hands out a credential must be named in calls`(path: String) async throws {
+    func `a path that returns a credential must be listed explicitly in calls`(path: String) async throws {
         let clients = [
             bot,
             TestConfiguration.client("prefix", "apps: [wx1], can: [call], calls: [/tcb/, /wxa/get]"),
             TestConfiguration.client("named", "apps: [wx1], can: [call], calls: [/, \(path)]"),
         ]
         try await TestServer.withScriptedWeChat(clients: clients.joined()) { node, wechat throws in
-            for spelling in [path, path + "/", "/" + path, path.uppercased(), path + "/x"] {
-                #expect(try await node.post(spelling, "{}", key: "bot-key").errcode == 48001)
-                #expect(try await node.post(spelling, "{}", key: "prefix-key").errcode == 48001)
+            for variant in [path, path + "/", "/" + path, path.uppercased(), path + "/x"] {
+                #expect(try await node.post(variant, "{}", key: "bot-key").errcode == 48001)
+                #expect(try await node.post(variant, "{}", key: "prefix-key").errcode == 48001)
             }
             #expect(wechat.targets.isEmpty)
 
@@ -77,26 +77,26 @@ import Testing
         }
     }
 
-    /// A link with `rel=noreferrer` to a plain HTTP address has no mark at all.
+    /// A `rel=noreferrer` link to a plain HTTP URL sends none of these headers.
     @Test(arguments: [[], ["Sec-Fetch-Site: none"], ["Referer: http://keeper/"], ["Sec-Fetch-Site: cross-site"]])
-    func `the password that a browser has kept never opens the gateway`(marks: [String]) async throws {
+    func `the gateway rejects Basic credentials that a browser may have cached`(headers: [String]) async throws {
         try await TestServer.withScriptedWeChat(clients: bot) { node, wechat in
-            let reply = try await node.get("/cgi-bin/user/delete?userid=x", headers: [basicLogin] + marks)
+            let reply = try await node.get("/cgi-bin/user/delete?userid=x", headers: [basicLogin] + headers)
             #expect(reply.errcode == 48001)
             #expect(reply.errmsg.contains("Bearer"))
             #expect(wechat.targets.isEmpty)
         }
     }
 
-    @Test func `a program that cannot open the page may use Basic, but no browser in its name`() async throws {
+    @Test func `a client without console access may use Basic, except from a browser`() async throws {
         let program = TestConfiguration.client("bot", "apps: [wx1], can: [call]")
-        let marksOfBrowser = [
+        let browserHeaders = [
             "User-Agent: Mozilla/5.0", "Sec-Fetch-Site: none", "Referer: http://keeper/", "Origin: null",
         ]
         try await TestServer.withScriptedWeChat(clients: program) { node, _ throws in
             #expect(try await node.get("/cgi-bin/menu/get", headers: [basicLogin, "User-Agent: curl/8"]).body == "{}")
-            for mark in marksOfBrowser {
-                #expect(try await node.get("/cgi-bin/menu/get", headers: [basicLogin, mark]).errcode == 48001)
+            for header in browserHeaders {
+                #expect(try await node.get("/cgi-bin/menu/get", headers: [basicLogin, header]).errcode == 48001)
             }
         }
     }
@@ -117,7 +117,7 @@ import Testing
     }
 
     @Test(arguments: ["/cgi-bin/menu/get", "/cgi-bin/ticket/getticket"])
-    func `a pass that cannot be verified gets 42001, however often`(path: String) async throws {
+    func `a pass that cannot be verified always gets 42001`(path: String) async throws {
         let forged = "wxp_" + (Crypto.randomBytes(16) + "wx1 bot 9999999999".utf8).hex
         try await TestServer.withScriptedWeChat(clients: bot) { node, _ in
             for pass in [forged, forged, forged, forged, "wxp_", "wxp_zz"] {
@@ -139,11 +139,11 @@ import Testing
         ("/webhook/send?key=k", "/cgi-bin/webhook/send"),
         ("/cgi-bin/cgi-bin/menu/get?access_token=bot-key", "/cgi-bin/"),
     ])
-    func `a wrong base URL is named as such`(target: String, meantPath: String) async throws {
+    func `a wrong base URL gets a hint with the intended path`(target: String, intendedPath: String) async throws {
         try await TestServer.withScriptedWeChat(clients: bot) { node, _ in
             let reply = try await node.get(target)
             #expect(reply.errmsg.contains("base URL"))
-            #expect(reply.errmsg.contains("requests \(meantPath)"))
+            #expect(reply.errmsg.contains("requests \(intendedPath)"))
         }
     }
 }

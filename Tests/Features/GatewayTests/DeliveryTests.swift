@@ -10,10 +10,10 @@ import WeChatSimulator
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// A call reaches WeChat at most once, and its response the caller whole or visibly broken.
+/// A call reaches WeChat at most once, and the caller gets either the complete response or an error.
 @Suite(.serialized) struct DeliveryTests {
     @Test(arguments: [(100, false), (200_000, false), (700_000, true), (20 << 20, false)])
-    func `a dead token is replaced, and a body of up to 20 MB sent again`(size: Int, isChunked: Bool) async throws {
+    func `a call with up to 20 MB of body is retried after a token refresh`(size: Int, isChunked: Bool) async throws {
         let file = Crypto.randomBytes(size)
         try await TestServer.withSimulatorAndToken { node, wechat in
             let response = try await uploadWithDeadToken(file, isChunked: isChunked, at: node, wechat)
@@ -21,7 +21,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a larger body gets WeChat's refusal, and goes through when the caller sends it again`() async throws {
+    @Test func `a body over 20 MB gets the token error, and succeeds when the caller retries`() async throws {
         let file = Crypto.randomBytes(21 << 20)
         try await TestServer.withSimulatorAndToken { node, wechat in
             let first = try await uploadWithDeadToken(file, isChunked: false, at: node, wechat)
@@ -31,7 +31,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a call is repeated only after a token error, with another token, and once`() async throws {
+    @Test func `a call is retried at most once, after a token error and with a new token`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat throws in
             #expect(try await attemptCount(under: .error(-1), at: node, wechat) == 1)
             #expect(try await attemptCount(under: .status(502), at: node, wechat) == 1)
@@ -42,7 +42,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a call is not sent with the token of an account that a reload has just brought`() async throws {
+    @Test func `a call is not sent if a reload has just switched the app's account`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             node.provider.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
 
@@ -53,7 +53,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a call is not repeated with the token of an account that a reload has just brought`() async throws {
+    @Test func `a call is not retried if a reload has just switched the app's account`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             node.provider.holdRefreshes()
             async let attempts = attemptCount(under: .error(40001), at: node, wechat)
@@ -67,7 +67,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `100 cuts after delivery on a kept connection give 504, and never a second message`() async throws {
+    @Test func `a keep-alive connection reset after delivery returns 504 and is never retried`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             for _ in 1...100 {
                 // This leaves a connection to WeChat open.
@@ -83,8 +83,8 @@ import WeChatSimulator
         }
     }
 
-    /// It is the easiest kind for libcurl to send again.
-    @Test func `a call without a body is not repeated after a cut either`() async throws {
+    /// libcurl is most likely to retry a request that has no body.
+    @Test func `a call without a body is not retried after a connection reset`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             _ = try await node.get("/cgi-bin/echo", key: "bot-key")
             wechat.arm(SimulatedFault(.resetAfter, endpoint: .echo, times: 1))
@@ -92,7 +92,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a call that was not sent gets -1, and one over the limit 45011`() async throws {
+    @Test func `an unsent call gets -1, and a rate-limited call gets 45011`() async throws {
         let yaml = TestConfiguration.standard + TestConfiguration.gatewayClients + TestConfiguration.unreachableWeChat
         try await TestServer.with(yaml) { node in
             let reply = try await node.sendMessage()
@@ -104,7 +104,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `an upload that its caller breaks off is not sent as if it were whole`() async throws {
+    @Test func `an aborted upload is not forwarded as if it were complete`() async throws {
         try await TestServer.withScriptedWeChat { node, wechat in
             let connection = try await node.connect()
             connection.write(http("POST \(TestServer.messageTarget)", [Requests.chunked]) + chunk("half"))
@@ -116,7 +116,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `WeChat's early refusal in chunks ends an upload`() async throws {
+    @Test func `an early chunked response from WeChat ends the upload`() async throws {
         let rejection = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk("{}") + chunk("")
         try await TestServer.withDeafWeChat(sending: rejection) { node in
             let response = try await node.upload(Array(repeating: 0, count: 20 << 20), isChunked: false)
@@ -124,7 +124,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a response with two lengths counts as none`() async throws {
+    @Test func `a response with conflicting Content-Length headers returns 504`() async throws {
         let response = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n{}"
         try await TestServer.withDeafWeChat(sending: response) { node in
             let reply = try await node.sendMessage()
@@ -132,7 +132,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a download arrives unchanged, or visibly broken`() async throws {
+    @Test func `a download arrives unchanged, or fails if it is truncated`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             let request = try node.curlRequest("/cgi-bin/media/get?media_id=3000000")
             let picture = try await CurlClient.shared.send(request, timeout: .seconds(60))
@@ -148,23 +148,23 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a caller that does not read holds WeChat back, and frees everything by leaving`() async throws {
+    @Test func `a slow reader applies backpressure, and disconnecting cancels the call`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             let request = try node.curlRequest("/cgi-bin/media/get?media_id=150000000")
             var stream: CurlStream? = try await CurlClient.shared.open(request, before: .now + .seconds(60))
             _ = try await stream?.read()
-            // A gateway that did not hold WeChat back would use this time to read the whole file.
+            // Without backpressure, the gateway would read the whole file during this pause.
             try await Task.sleep(for: .seconds(1))
             stream = nil
 
             try await eventually("the call ends") { node.server.gateway.callsInFlight == 0 }
-            try await eventually("WeChat notices") { wechat.calls.last?.end != nil }
+            try await eventually("WeChat sees the disconnect") { wechat.calls.last?.end != nil }
             #expect(wechat.calls.last?.ending == .abandoned)
         }
     }
 
     @Test(.enabled(if: hasNginx, "needs nginx"))
-    func `a TLS connection that WeChat closed while it was idle costs no call`() async throws {
+    func `a call succeeds after WeChat closes an idle TLS connection`() async throws {
         try await TestServer.withNginx(keepAlive: "1ms") { node, nginxPort in
             _ = try await node.sendMessage()
 
@@ -177,7 +177,7 @@ import WeChatSimulator
         }
     }
 
-    /// Starts an upload with a token that WeChat refuses, and has the right one ready when the gateway reports it.
+    /// Uploads with an invalid token, and supplies the valid one when the gateway requests a refresh.
     private func uploadWithDeadToken(
         _ file: [UInt8],
         isChunked: Bool,
@@ -194,7 +194,7 @@ import WeChatSimulator
         return try await response
     }
 
-    /// How often one message reaches WeChat if every attempt meets this fault.
+    /// Returns how many times a message reaches WeChat if every attempt hits `fault`.
     private func attemptCount(
         under fault: SimulatedFault.Kind,
         at node: TestServer,

@@ -12,9 +12,9 @@ import WeChatSimulator
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// Calls with the app's token: what is passed on, and what is not.
+/// Tests what the gateway forwards in calls that use the app's token.
 @Suite(.serialized) struct GatewayTests {
-    @Test func `a call goes through with the token, and neither side sees the other's credentials`() async throws {
+    @Test func `a call is forwarded with the token, and no credentials leak in either direction`() async throws {
         try await TestServer.withSimulatorAndToken { node, _ in
             let target = try await "//cgi-bin/echo?a=%2B+&access_token=\(node.pass())"
             let headers = ["Cookie: private", "Wechatmp-Signature: signed"]
@@ -78,7 +78,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `each call to a forbidden path gets a line in the log, without its query or key`() async throws {
+    @Test func `each call to a forbidden path is logged without its query or key`() async throws {
         try await TestServer.withScriptedWeChat { node, wechat throws in
             for _ in 1...3 {
                 #expect(try await node.get("/cgi-bin/menu/delete?private", key: "bot-key").errcode == 48001)
@@ -90,7 +90,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `the right to call opens no side doors`() async throws {
+    @Test func `the call permission does not grant access to tokens or restricted paths`() async throws {
         let ticket = "/cgi-bin/ticket/getticket?type=jsapi&access_token="
         try await TestServer.withScriptedWeChat { node, wechat in
             #expect(try await node.get("/token", key: "bot-key").status == 403)
@@ -104,14 +104,14 @@ import WeChatSimulator
             #expect(try await node.get("/cgi-bin/echo", key: "far-key").errcode == 48001)
             #expect(try await node.get("/sns/component/jscode2session").errcode == 48001)
             #expect(try await node.get("/token/refesh", key: "slow-key").status == 404)
-            try await eventually("refused calls reach the limit") {
+            try await eventually("rejected calls hit the rate limit") {
                 try await node.get("/a.b/c", key: "slow-key").errcode == 45011
             }
             #expect(wechat.targets.isEmpty)
         }
     }
 
-    @Test func `one client fills neither the log nor the metrics`() async throws {
+    @Test func `a single client cannot flood the log or the metrics`() async throws {
         try await TestServer.withSimulatorAndToken { node, _ in
             let connection = try await node.connect()
             for number in 0..<110 {
@@ -125,7 +125,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a pass ends with the key that fetched it`() async throws {
+    @Test func `revoking a key invalidates its passes`() async throws {
         try await TestServer.withSimulatorAndToken { node, _ in
             var configuration = node.server.resources.directory.value.configuration
             let bot = try #require(configuration.clients.firstIndex { $0.id == "bot" })
@@ -141,7 +141,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `an error page that quotes the start of the token does not show it`() async throws {
+    @Test func `a token prefix that an error page echoes is masked`() async throws {
         let page = "HTTP/1.1 404 Not Found\r\nContent-Length: 18\r\n\r\n=0123456789abcdef."
         try await TestServer.withDeafWeChat(sending: page) { node in
             node.provider.setToken("0123456789abcdefghij", of: "wx1")
@@ -150,17 +150,17 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a caller's 404 does not move the gateway to another domain`() async throws {
+    @Test func `a 404 from WeChat does not trigger a failover to another domain`() async throws {
         let notFound = "HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"
-        try await SimulatorServer.run(apps: []) { spare in
-            try await TestServer.withDeafWeChat(sending: notFound, fallback: spare.url) { node throws in
+        try await SimulatorServer.run(apps: []) { backup in
+            try await TestServer.withDeafWeChat(sending: notFound, fallback: backup.url) { node throws in
                 #expect(try await node.sendMessage().status == 404)
                 #expect(try await node.sendMessage().status == 404)
             }
         }
     }
 
-    @Test func `a refused address raises the alarm until a call succeeds`() async throws {
+    @Test func `a rejected address raises an alarm until a call succeeds`() async throws {
         let rejection = #"{"errcode":60020,"errmsg":"from ip: 203.0.113.7, more"}"#
         try await TestServer.withSimulatorAndToken { node, wechat in
             wechat.arm(SimulatedFault(.body(rejection), endpoint: .message, times: 1))

@@ -13,7 +13,7 @@ import Testing
         "refresh_token=r&secret=\(key)",
         #"{"refresh_token":"r","secret":"\#(key)"}"#,
     ])
-    func `the body of a user's call loses its key and keeps its other parameters`(body: String) async throws {
+    func `only the key is stripped from the body of a user's call`(body: String) async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
             _ = try await node.post(refresh + "?appid=wx1", body)
 
@@ -32,7 +32,7 @@ import Testing
         }
     }
 
-    @Test func `a redirect does not make the caller repeat the body of a GET`() async throws {
+    @Test func `a redirect does not make the caller resend the body of a GET`() async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, _ in
             let headers = ["X-Forwarded-For: 203.0.113.9"]
             let reply = try await node.send(http("GET \(refresh)", headers, body: "secret=\(Self.key)"))
@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func `a key that is escaped in an unusual way is not passed on`() async throws {
+    @Test func `a key with unusual percent-encoding is not forwarded`() async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
             let escapedKey = Self.key.replacing("-", with: "%2d")
             let reply = try await node.post("/wxa/x", "secret=\(escapedKey)", key: Self.key)
@@ -57,7 +57,7 @@ import Testing
         ("/cgi-bin/webhook/send", #"{"secret":"\#(key)"}"#, #"{"secret":""}"#),
         ("/wxa/x", #"{"secret":"of-the-user"}"#, #"{"secret":"of-the-user"}"#),
     ])
-    func `a key that is repeated in a body is emptied`(path: String, body: String, expected: String) async throws {
+    func `a key in the request body is blanked`(path: String, body: String, expected: String) async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
             // Otherwise WeChat would respond to the head and hang up, perhaps before it has read the body.
             wechat.holdResponses()
@@ -70,7 +70,7 @@ import Testing
     }
 
     @Test(arguments: ["/wxa/x", "/sns/userinfo", "/cgi-bin/webhook/send"])
-    func `the body of a GET is not passed on`(path: String) async throws {
+    func `the body of a GET is not forwarded`(path: String) async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
             let reply = try await node.send(http("GET \(path)", key: Self.key, body: "private"))
 
@@ -83,7 +83,7 @@ import Testing
     @Test(arguments: [
         "/cgi-bin/x/\(key)", "/cgi-bin/x\(key)", "/wxa/getsnticket\(key)", "/wxa/\(key)", "/cgi-bin/webhook/\(key)",
     ])
-    func `a key in the path is neither passed on nor logged`(path: String) async throws {
+    func `a key in the path is neither forwarded nor logged`(path: String) async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
             let reply = try await node.get(path, key: Self.key)
 

@@ -8,14 +8,14 @@ import WeChatSimulator
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// Calls that carry nothing of ours: a user's own token, or the key of a group robot.
+/// Tests calls that use a user's access token or a group robot's key instead of a client key.
 @Suite struct KeylessTests {
     private let userInfo = "/sns/userinfo?access_token=of-a-user&openid=u"
     private let robot = "/cgi-bin/webhook/send?key=of-a-robot"
     private let hello = #"{"msgtype":"text","text":{"content":"hello"}}"#
     private let bot = TestConfiguration.client("bot", "apps: [wx1], can: [call, login]")
 
-    @Test func `a group robot gets its message and its file`() async throws {
+    @Test func `messages and files for a group robot are forwarded`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, wechat in
             #expect(try await node.post(robot, hello).errcode == 0)
             #expect(wechat.messages == ["hello": 1])
@@ -26,7 +26,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a user's refused token is neither reported nor counted as a real one`() async throws {
+    @Test func `a rejected user token is not treated as an app token`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, wechat throws in
             for _ in 1...5 {
                 #expect(try await node.get(userInfo).errcode == 40001)
@@ -36,23 +36,23 @@ import WeChatSimulator
         }
     }
 
-    @Test func `each path needs an address of a client with its own right`() async throws {
+    @Test func `a call must come from the address of a client with the matching permission`() async throws {
         let clients = [
             TestConfiguration.client("web", "apps: [wx1], can: [login]"),
             TestConfiguration.client("bot", "apps: [wx1], can: [call], from: [203.0.113.0/24]"),
         ]
-        // A client without `from` has loopback and the private addresses.
-        let addressesOfWeb = ["127.0.0.2", "10.1.2.3", "172.31.0.1", "192.168.0.1", "fd00::1"]
-        let addressesOfBot = ["203.0.113.9"]
-        let addressesOfNobody = ["172.32.0.1", "2001:db8::1", "unknown"]
+        // A client without `from` matches loopback and private addresses.
+        let webAddresses = ["127.0.0.2", "10.1.2.3", "172.31.0.1", "192.168.0.1", "fd00::1"]
+        let botAddresses = ["203.0.113.9"]
+        let otherAddresses = ["172.32.0.1", "2001:db8::1", "unknown"]
 
         try await TestServer.withSimulator(clients: clients.joined()) { node, _ in
-            for address in addressesOfWeb + addressesOfBot + addressesOfNobody {
+            for address in webAddresses + botAddresses + otherAddresses {
                 let headers = ["X-Forwarded-For: \(address)"]
                 let user = try await node.get(userInfo, headers: headers)
-                #expect(user.status == (addressesOfWeb.contains(address) ? 200 : 307), "\(address)")
+                #expect(user.status == (webAddresses.contains(address) ? 200 : 307), "\(address)")
                 let message = try await node.post(robot, hello, headers: headers)
-                #expect(message.status == (addressesOfBot.contains(address) ? 200 : 307), "\(address)")
+                #expect(message.status == (botAddresses.contains(address) ? 200 : 307), "\(address)")
             }
         }
     }
@@ -65,7 +65,7 @@ import WeChatSimulator
         "Forwarded: for=unknown\r\nX-Forwarded-For: 10.0.0.7",
         "Origin: https://evil.example",
     ])
-    func `a proxy or a browser does not lend its private address`(header: String) async throws {
+    func `a request does not inherit the private address of a proxy or browser`(header: String) async throws {
         try await TestServer.withSimulator(clients: bot) { node, wechat in
             let reply = try await node.get(userInfo, headers: [header])
             #expect(reply.status == 307)
@@ -73,7 +73,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a trusted proxy may send Forwarded beside X-Forwarded-For`() async throws {
+    @Test func `a trusted proxy may send both Forwarded and X-Forwarded-For`() async throws {
         let headers = ["X-Forwarded-For: 10.0.0.7", "Forwarded: for=10.0.0.7;proto=https"]
         try await TestServer.withSimulator(clients: bot) { node, _ in
             let reply = try await node.get(userInfo, headers: headers)
@@ -82,7 +82,7 @@ import WeChatSimulator
     }
 
     @Test(arguments: ["", ", from: [127.0.0.1]"])
-    func `an untrusted peer with X-Forwarded-For is sent to WeChat, without our keys`(from: String) async throws {
+    func `an untrusted peer with X-Forwarded-For is redirected without client keys`(from: String) async throws {
         let client = TestConfiguration.client("bot", "apps: [wx1], can: [call, login]\(from)")
         let headers = ["X-Forwarded-For: 127.0.0.1"]
         try await TestServer.with(TestConfiguration.appsWithoutTrustedProxy + client) { node in
@@ -106,7 +106,7 @@ import WeChatSimulator
         "/sns/authx",
         "/sns/oauth2/component/refresh_token",
     ])
-    func `no other path goes through without a key`(path: String) async throws {
+    func `no other path is forwarded without a key`(path: String) async throws {
         try await TestServer.withSimulator(clients: bot) { node, wechat throws in
             #expect(try await node.get(path + "?access_token=real").status != 307)
             #expect(try await node.get(path).status != 307)
@@ -114,7 +114,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a web server that logs thousands of users in each second is not slowed down`() async throws {
+    @Test func `thousands of logins per second from one server are not rate limited`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, _ in
             // These open a window that lasts an hour, so that the test does not depend on the machine's speed.
             let server = try #require(IPAddress("10.0.0.1"))
@@ -125,7 +125,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `an address that floods is slowed down, and no other`() async throws {
+    @Test func `the rate limit applies to each address separately`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, _ in
             // Use up the next hour, so that the test does not depend on the machine's speed.
             let flooder = try #require(IPAddress("10.0.0.1"))
@@ -137,7 +137,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `calls that hang take no slot from a client`() async throws {
+    @Test func `hanging keyless calls do not use up the slots of authenticated clients`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, wechat in
             wechat.arm(SimulatedFault(.hang, endpoint: .userInfo))
             // One address may have only half of the slots.

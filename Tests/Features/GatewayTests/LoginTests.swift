@@ -6,7 +6,7 @@ import WeChatSimulator
 
 @testable import ServerFixtures
 
-/// Calls in which we put the AppSecret in the place of a client's key.
+/// Tests calls in which the gateway replaces a client key with the AppSecret.
 @Suite struct LoginTests {
     private struct Rejection {
         let target: String
@@ -29,12 +29,12 @@ import WeChatSimulator
         TestConfiguration.client("slow", "apps: [wx1], can: [login], limits: { calls: 1/s }"),
     ].joined()
 
-    /// The target with which a mini program's server logs a user in.
+    /// Returns the request target for a Mini Program login.
     private func login(code: String = "c", appid: String = "wx1", secret: String = "web-key") -> String {
         "/sns/jscode2session?appid=\(appid)&secret=\(secret)&grant_type=authorization_code&js_code=\(code)"
     }
 
-    @Test func `a key logs a user in although the node has no token`() async throws {
+    @Test func `a login succeeds even if the node has no token`() async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat throws in
             node.provider.changeCredential("wx1") { $0.credential = nil }
             let code = wechat.issueCode(for: "wx1", openid: "alice")
@@ -44,7 +44,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a web user logs in, is looked up, and has the token renewed`() async throws {
+    @Test func `web login, user info and token refresh are all forwarded`() async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             let code = wechat.issueCode(for: "wx1", openid: "bob")
             let form = "appid=wx1&secret=web-key&grant_type=authorization_code&code=\(code)"
@@ -61,17 +61,17 @@ import WeChatSimulator
         }
     }
 
-    @Test func `the AppSecret logs in only where drop-in allows it`() async throws {
+    @Test func `the AppSecret is accepted only if the drop-in setting allows it`() async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat throws in
             let allowed = login(code: wechat.issueCode(for: "wxK"), appid: "wxK", secret: appSecret)
             #expect(try await node.get(allowed).errcode == nil)
 
-            let refused = login(code: wechat.issueCode(for: "wx1"), appid: "wx1", secret: appSecret)
-            #expect(try await node.get(refused).errcode == 40125)
+            let rejected = login(code: wechat.issueCode(for: "wx1"), appid: "wx1", secret: appSecret)
+            #expect(try await node.get(rejected).errcode == 40125)
         }
     }
 
-    @Test func `a login that is not allowed says why, and never reaches WeChat`() async throws {
+    @Test func `a rejected login returns the reason and never reaches WeChat`() async throws {
         let rejections = [
             Rejection(login(secret: "guess"), 40125, "client key"),
             Rejection(login(appid: "none", secret: "guess"), 40125, "client key"),
@@ -96,7 +96,7 @@ import WeChatSimulator
                 #expect(reply.errcode == rejection.errcode, "\(rejection.target)")
                 #expect(reply.errmsg.contains(rejection.advice), "\(rejection.target)")
             }
-            // A HEAD would use the code up; its refusal has no body to check.
+            // Forwarding a HEAD request would consume the code. Its response has no body to check.
             _ = try await node.send(http("HEAD \(login())"))
             #expect(wechat.calls.isEmpty)
         }
@@ -117,7 +117,7 @@ import WeChatSimulator
         try await TestServer.withSimulator(clients: clients) { node, _ in
             for request in requests {
                 var bodies: Set<String> = []
-                // All but the last exist. Each is as long as "APP", so that Content-Length stays true.
+                // All but the last exist. Each is as long as "APP", so that Content-Length stays correct.
                 for name in ["wxK", "crm", "ww1", "zzz"] {
                     let reply = try await node.send(request.replacing("APP", with: name))
                     bodies.insert(reply.body)
@@ -128,7 +128,7 @@ import WeChatSimulator
     }
 
     @Test(arguments: [SimulatedFault.Kind.resetAfter, .truncated, .error(40001), .error(-1), .status(503)])
-    func `a code is sent once, whatever becomes of it on a kept connection`(fault: SimulatedFault.Kind) async throws {
+    func `a code is never resent after a failure on a keep-alive connection`(fault: SimulatedFault.Kind) async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             _ = try await node.get(login(code: wechat.issueCode(for: "wx1")))
             wechat.arm(SimulatedFault(fault, times: 1))
@@ -136,13 +136,13 @@ import WeChatSimulator
             let reply = try await node.get(login(code: code))
 
             #expect(wechat.arrivals(of: code) == 1)
-            let isUnanswered = [.resetAfter, .truncated].contains(fault)
-            #expect((reply.status == 504) == isUnanswered)
+            let hasNoResponse = [.resetAfter, .truncated].contains(fault)
+            #expect((reply.status == 504) == hasNoResponse)
             #expect(node.provider.refreshRequests.isEmpty)
         }
     }
 
-    @Test func `a login that was not sent gets -1, and one over the limit 45011`() async throws {
+    @Test func `an unsent login gets -1, and a rate-limited login gets 45011`() async throws {
         try await TestServer.with(TestConfiguration.standard + clients + TestConfiguration.unreachableWeChat) { node in
             let reply = try await node.get(login())
             #expect(reply.status == 200)
@@ -154,7 +154,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a login reaches WeChat with the AppSecret, and with nothing of ours`() async throws {
+    @Test func `a login is forwarded with the AppSecret and without client credentials`() async throws {
         try await TestServer.withScriptedWeChat(clients: clients) { node, wechat in
             let extras = "&access_token=x&debug=1&key=bot-key&lang=en"
             _ = try await node.get(login(code: "a%22b;c", secret: "bot-key") + extras)
@@ -162,7 +162,7 @@ import WeChatSimulator
         }
     }
 
-    /// The words in capitals stand for our URL, the same in upper case, a part of the AppSecret, and 200 KB of spaces.
+    /// The placeholders stand for the request URL, its uppercase form, part of the AppSecret, and 200 KB of spaces.
     @Test(arguments: [
         "HTTP/1.1 200 OK\r\nX-Uri: URL\r\nContent-Type: text/plain; URL\r\n\r\n{\"errcode\":40066,\"errmsg\":\"URL\"}",
         "HTTP/1.1 200 OK\r\n\r\n{\"errcode\":40164,\"errmsg\":\"UPPER\"}",
@@ -172,7 +172,7 @@ import WeChatSimulator
         "HTTP/1.1 200 OK\r\n\r\n{\"a\":\"PADDING URL\"}",
         "URL\r\n\r\n",
     ])
-    func `whoever quotes our URL shows the AppSecret to no caller and no log`(template: String) async throws {
+    func `a response that echoes the URL does not leak the AppSecret`(template: String) async throws {
         let middleOfSecret = String(appSecret.dropFirst(5).prefix(12))
         let script: ScriptedWeChat.Script = { target in
             template
@@ -191,7 +191,7 @@ import WeChatSimulator
     }
 
     @Test(arguments: ["%", "\\u00"])
-    func `an escaped echo of the AppSecret is not passed on`(escape: String) async throws {
+    func `an escaped echo of the AppSecret is not forwarded`(escape: String) async throws {
         let echo = appSecret.utf8.map { escape + [$0].hex }.joined()
         let response = "HTTP/1.1 200 OK\r\n\r\n" + #"{"errcode":40066,"errmsg":"\#(echo)"}"#
         try await TestServer.withScriptedWeChat(clients: clients, answering: { _ in response }) { node, _ in
@@ -201,7 +201,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a login ends the address alarm that a login raised`() async throws {
+    @Test func `a successful login clears an address alarm that a login raised`() async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             wechat.arm(SimulatedFault(.error(40164), times: 1))
             _ = try await node.get(login())
@@ -212,7 +212,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a login does not end the address alarm that another call raised`() async throws {
+    @Test func `a successful login does not clear an address alarm that another call raised`() async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             wechat.arm(SimulatedFault(.error(40164), times: 2))
             _ = try await node.get(login())

@@ -5,7 +5,7 @@ import Testing
 
 @testable import ServerFixtures
 
-/// Sends calls with damaged targets through the gateway, and lets nginx judge what each one means.
+/// Sends mutated request targets through the gateway, and checks how nginx interprets each one.
 @Suite(.enabled(if: hasNginx, "needs nginx")) struct MutatedCallTests {
     private static let forbiddenPaths = [
         "/sns/component/a",
@@ -17,7 +17,7 @@ import Testing
         "/cgi-bin/openapi/rid/get",
     ]
 
-    @Test func `no mutated request gets further than it may`() async throws {
+    @Test func `no mutated request bypasses the access rules`() async throws {
         try await TestServer.withNginx(keepAlive: "600s") { node, _ in
             let reachedCount = try await withThrowingTaskGroup(of: Int.self) { group in
                 for seed: UInt64 in 0..<10 {

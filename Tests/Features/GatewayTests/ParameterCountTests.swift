@@ -2,7 +2,7 @@ import Testing
 
 @testable import ServerFixtures
 
-/// A call may have 100 parameters, wherever among them the key stands.
+/// A call may have up to 100 parameters, with the key in any position.
 @Suite struct ParameterCountTests {
     private let bot = TestConfiguration.client("bot", "apps: [wx1], can: [call, login]")
     private let login = "/sns/jscode2session?appid=wx1&secret=bot-key&"
@@ -19,7 +19,7 @@ import Testing
         }
     }
 
-    @Test func `a login keeps all of 100 parameters`() async throws {
+    @Test func `a login forwards all 100 parameters`() async throws {
         try await TestServer.withScriptedWeChat(clients: bot) { node, wechat in
             _ = try await node.get(login + parameters(count: 98))
             #expect(wechat.targets.last?.hasSuffix("p98=1") == true)
@@ -27,7 +27,7 @@ import Testing
     }
 
     @Test(arguments: [100, 200])
-    func `a call or a login with more parameters is refused as malformed`(count: Int) async throws {
+    func `a call or login with over 100 parameters is rejected`(count: Int) async throws {
         let surplus = parameters(count: count)
         try await TestServer.withScriptedWeChat(clients: bot) { node, wechat throws in
             #expect(try await node.get("/cgi-bin/menu/get?\(surplus)&access_token=bot-key").errcode == 48001)

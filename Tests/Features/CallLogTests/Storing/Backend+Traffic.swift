@@ -5,7 +5,7 @@ import TestSupport
 @testable import StoreFixtures
 
 extension Backend {
-    /// Runs `body` with an empty traffic store of this kind; that of a single node is SQLite.
+    /// Runs `body` with an empty traffic store for this backend, which is SQLite for a single node.
     func withTraffic(_ body: (any TrafficStore) async throws -> Void) async throws {
         switch self {
         case .redis, .valkey:
@@ -20,7 +20,7 @@ extension Backend {
     }
 }
 
-/// Runs `body` with a traffic store on a server of its own.
+/// Runs `body` with a traffic store on a dedicated server.
 func withRedisTraffic(
     _ arguments: [String] = [],
     program: String = "redis-server",
@@ -34,14 +34,14 @@ func withRedisTraffic(
 }
 
 extension TrafficStore {
-    /// Adds one call to each of these rows, and returns the ids that found no room.
+    /// Adds one call to each row, and returns the ids that exceeded the limit.
     @discardableResult
     func count(_ ids: [String], owner: String? = nil, limit: Int = 1000, day: Int = 1) async throws -> Set<String> {
         let rows = ids.map { UsageRow(id: $0, label: "label", counts: UsageCounts(calls: 1)) }
         return try await add(rows.map { UsageRow.Increment($0, owner: owner, limit: limit) }, day: day)
     }
 
-    /// The rows of all pages, by their ids.
+    /// Returns the rows of all pages, keyed by id.
     func allRows(day: Int = 1) async throws -> [String: UsageRow] {
         var rows: [String: UsageRow] = [:]
         var cursor: String?

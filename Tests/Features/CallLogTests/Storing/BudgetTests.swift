@@ -10,7 +10,7 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// The optional features keep to their share of Redis's memory, and give it up if Redis is full.
+    /// Optional features stay within their share of Redis's memory, and release it when Redis is full.
     @Suite struct Budget {
         private let start = ContinuousClock.now
         private let today = Int(Date.now.timeIntervalSince1970) / 86_400
@@ -37,7 +37,7 @@ extension StoreTests {
         }
 
         @Test(arguments: [(60, 64, 1), (32, 64, 16), (60, 1024, 32), (60, nil, 32)] as [(Int, Int?, Int)])
-        func `the budget returns when Redis has room again`(usedMB: Int, limitMB: Int?, expectedMB: Int) {
+        func `the budget is restored when Redis has free memory`(usedMB: Int, limitMB: Int?, expectedMB: Int) {
             var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
             policy.note(RedisBudgetPolicy.Memory(used: 64 << 20, limit: 64 << 20))
             policy.noteOutOfMemory(at: start)
@@ -57,7 +57,7 @@ extension StoreTests {
 
                 try await server.send(line: "CONFIG SET maxmemory 12mb")
 
-                try await eventually("the budget follows") {
+                try await eventually("the budget shrinks") {
                     store.session.budget.value == RedisBudget(totalBytes: 3 << 20)
                 }
                 try await eventually("the call log shrinks") { try await bytes(in: server) <= 768 << 10 }
@@ -82,8 +82,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.servers)
-        func `a full Redis that denies INFO loses the call log and takes the lease again`(backend: Backend) async throws
-        {
+        func `the call log is deleted to free a full Redis that denies INFO`(backend: Backend) async throws {
             try await withRedis(program: backend.rawValue) { store, server in
                 let traffic = RedisTrafficStore(in: store.session)
                 async let _ = traffic.run()
@@ -103,7 +102,7 @@ extension StoreTests {
             }
         }
 
-        /// Writes about 2 MB: batches in every log, 31 days of usage, and the sightings of 300 keys.
+        /// Writes about 2 MB: batches in every log, 31 days of usage, and the uses of 300 keys.
         private func fill(_ traffic: RedisTrafficStore) async throws {
             for log in TrafficLog.allCases {
                 for number in 1...100 {
@@ -120,7 +119,7 @@ extension StoreTests {
             }
         }
 
-        /// What all keys take, by Redis's own account.
+        /// Returns the memory usage of all keys, as reported by Redis.
         private func bytes(in server: RedisServer) async throws -> Int64 {
             let script = """
                 local sum = 0

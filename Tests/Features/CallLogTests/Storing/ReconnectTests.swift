@@ -7,7 +7,7 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// Every connection finds its way back to the master, although the main connection sees nothing wrong.
+    /// Every connection reconnects to the master, even if the main connection sees no error.
     @Suite struct Reconnect {
         private static let replica = ["--replicaof", "127.0.0.1", "1"]
 
@@ -16,21 +16,21 @@ extension StoreTests {
             replica + ["--replica-serve-stale-data", "no"],
             ["--min-replicas-to-write", "1"],
         ])
-        func `the call log's writes leave a server that is not the master`(arguments: [String]) async throws {
-            try await withStrayCallLog(at: arguments) { traffic in
+        func `the call log reconnects if its server rejects writes`(arguments: [String]) async throws {
+            try await withMisroutedCallLog(at: arguments) { traffic in
                 try await eventually("a write succeeds") {
                     (try? await traffic.append("batch", count: 1, to: .failed)) != nil
                 }
             }
         }
 
-        @Test func `a connection that only reads leaves a replica`() async throws {
-            try await withStrayCallLog(at: Self.replica) { traffic in
+        @Test func `a read-only connection moves from a replica to the master`() async throws {
+            try await withMisroutedCallLog(at: Self.replica) { traffic in
                 try await eventually("a read reaches the master") { try await traffic.texts(of: .failed) == ["first"] }
             }
         }
 
-        @Test func `the subscription leaves a replica`() async throws {
+        @Test func `the subscription moves from a replica to the master`() async throws {
             try await withProxy(otherServer: Self.replica) { proxy, store, master, replica in
                 try await eventually("the store subscribes") { try await isSubscribed(to: master) }
                 proxy.redirect(to: replica.port)
@@ -43,7 +43,7 @@ extension StoreTests {
             }
         }
 
-        @Test func `a server that rejects every write does not get a connection for each`() async throws {
+        @Test func `reconnects are throttled when a server rejects every write`() async throws {
             try await withRedisTraffic(Self.replica) { traffic, server in
                 let start = ContinuousClock.now
                 for _ in 1...500 {
@@ -61,8 +61,8 @@ extension StoreTests {
             try await server.send("PUBSUB", "NUMSUB", key("hints"))[1] != .integer(0)
         }
 
-        /// Runs `body` with a call log that has connected while the proxy led to the other server.
-        private func withStrayCallLog(
+        /// Runs `body` with a call log that connected while the proxy pointed at the other server.
+        private func withMisroutedCallLog(
             at otherServer: [String],
             _ body: (RedisTrafficStore) async throws -> Void
         ) async throws {

@@ -4,10 +4,10 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// Redis, Valkey and SQLite keep traffic alike.
+    /// The Redis, Valkey and SQLite traffic stores behave the same.
     @Suite struct TrafficConformanceTests {
         @Test(arguments: Backend.all)
-        func `each log keeps the batches that its last 10 000 entries need`(backend: Backend) async throws {
+        func `each log retains the batches that hold its last 10 000 entries`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 try await store.append("failure", count: 1, to: .failed)
                 try await store.append("first", count: 1, to: .succeeded)
@@ -44,7 +44,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func `increments add up, for each day by itself`(backend: Backend) async throws {
+        func `increments are summed per day`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 let row = UsageRow(id: "a", label: "x+/=", counts: UsageCounts(calls: 3 << 32, failed: 2, reads: 1))
                 for day in [1, 1, 2] {
@@ -60,7 +60,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func `the pages of a day hold all its rows`(backend: Backend) async throws {
+        func `paging returns all rows of a day`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 for hundred in 0..<7 {
                     try await store.count((0..<100).map { "row-\(hundred)-\($0)" })
@@ -71,24 +71,22 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func `an owner gets half of the rows that are left, and nobody gets beyond the limit`(
-            backend: Backend
-        ) async throws {
+        func `an owner gets half of the free rows, and the total is capped`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 let ids = { (prefix: String) in (1...8).map { "\(prefix)\($0)" } }
 
-                let refused = try await store.count(ids("a"), owner: "a", limit: 8)
-                #expect(refused == ["a5", "a6", "a7", "a8"])
+                let rejected = try await store.count(ids("a"), owner: "a", limit: 8)
+                #expect(rejected == ["a5", "a6", "a7", "a8"])
                 #expect(try await store.count(ids("b"), owner: "b", limit: 8).count == 6)
                 #expect(try await store.count(ids("c"), limit: 8).count == 6)
-                // A row that exists is counted however full the day is.
+                // An existing row is still incremented after the limit is reached.
                 #expect(try await store.count(["a1"], owner: "a", limit: 8).isEmpty)
                 #expect(try await store.allRows().count == 8)
             }
         }
 
         @Test(arguments: Backend.all)
-        func `sightings are replaced only by one who has read the latest`(backend: Backend) async throws {
+        func `key uses are replaced only if the old value matches`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 _ = try await store.replace([KeyUsesReplacement(id: "a", old: "", new: "first")])
                 let late = [

@@ -11,9 +11,9 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// The traffic never costs a token its room, and gets over whatever it finds in its store.
+    /// Traffic data never crowds out tokens, and the store recovers from corrupt data.
     @Suite struct TrafficFaultTests {
-        @Test func `a Redis that is nearly full takes no traffic, but still takes tokens`() async throws {
+        @Test func `a nearly full Redis rejects traffic data but still accepts tokens`() async throws {
             try await withRedis { store, server in
                 let traffic = RedisTrafficStore(in: store.session)
                 try await traffic.append("before", count: 1, to: .failed)
@@ -31,7 +31,7 @@ extension StoreTests {
             }
         }
 
-        @Test func `every key of the traffic expires`() async throws {
+        @Test func `every traffic key has a TTL`() async throws {
             try await withRedisTraffic { store, server in
                 try await store.append("batch", count: 1, to: .failed)
                 try await store.count(["a"], owner: "shop")
@@ -56,7 +56,7 @@ extension StoreTests {
                 "SET seen:a é",
             ],
         ])
-        func `what a stranger has left in Redis is overwritten or ignored`(commands: [String]) async throws {
+        func `invalid data in Redis is overwritten or ignored`(commands: [String]) async throws {
             try await withRedisTraffic { store, server in
                 for command in commands {
                     var words = command.components(separatedBy: " ")
@@ -74,16 +74,14 @@ extension StoreTests {
             }
         }
 
-        @Test func `the documented user may call every command of the traffic's script`() throws {
+        @Test func `the documented ACL allows every command in the traffic script`() throws {
             let acl = try documentedACL(of: "keeper")
             for match in String(utf8: PackageResources.traffic_lua).matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
                 #expect(acl.contains("+" + match.command.lowercased()))
             }
         }
 
-        @Test func `a live check fails on a Redis that cannot keep the traffic, and leaves nothing behind`()
-            async throws
-        {
+        @Test func `the live check fails and cleans up if Redis lacks a required command`() async throws {
             try await withRedis(["--rename-command", "HSCAN", "HIDDEN"]) { store, server in
                 await #expect(throws: refused(.commandUnavailable)) {
                     try await RedisTrafficStore.check(in: store.session)
@@ -93,7 +91,7 @@ extension StoreTests {
             }
         }
 
-        @Test func `SQLite's files are private, and outlast the process`() async throws {
+        @Test func `the SQLite files are private and survive a restart`() async throws {
             try await Sandbox.with { sandbox in
                 let first = SQLiteTrafficStore(folder: sandbox.path)
                 try await first.append("batch", count: 1, to: .failed)
@@ -107,7 +105,7 @@ extension StoreTests {
             }
         }
 
-        @Test func `SQLite forgets the days before the last thirty`() async throws {
+        @Test func `SQLite deletes usage older than thirty days`() async throws {
             try await Backend.file.withTraffic { store in
                 for day in [1, 2, 32] {
                     try await store.count(["a"], day: day)
@@ -117,7 +115,7 @@ extension StoreTests {
             }
         }
 
-        @Test func `a damaged database costs one command, and is begun anew`() async throws {
+        @Test func `a corrupt database fails one command and is then recreated`() async throws {
             try await Sandbox.with { sandbox in
                 try sandbox.write(String(repeating: "not a database ", count: 500), to: "traffic.sqlite")
                 let store = SQLiteTrafficStore(folder: sandbox.path)
@@ -128,7 +126,7 @@ extension StoreTests {
             }
         }
 
-        @Test func `a disk that is nearly full gets no database`() async throws {
+        @Test func `the database is not created on a nearly full disk`() async throws {
             try await Sandbox.with { sandbox in
                 let store = SQLiteTrafficStore(folder: sandbox.path, minFreeBytes: .max)
                 let path = sandbox.path + "/traffic.sqlite"
