@@ -990,7 +990,9 @@ components:
       properties: { id: { type: string }, appid: { type: string }, pending: { $ref: "#/components/schemas/Pending" } }
     ClientSettings:
       type: object
-      description: The same client settings as in the configuration file, except `key`.
+      description: >-
+        The same client settings as in the configuration file, except `key`.
+        A request may include the read-only fields of a response, which are ignored.
       properties:
         apps: { oneOf: [{ const: all }, $ref: "#/components/schemas/Names"] }
         can: { type: [array, "null"], items: { enum: [read, refresh, login, call, listen, observe, operate, admin] } }
@@ -1022,7 +1024,9 @@ components:
           items: { type: object, properties: { address: { type: string }, at: { type: string, format: date-time } } }
     AppSettings:
       type: object
-      description: The same app settings as in the configuration file, except `base-url`. `publish` takes only presets.
+      description: >-
+        The same app settings as in the configuration file. Only the file can set `base-url` and custom `publish` keys.
+        A request may include the read-only fields of a response, which are ignored.
       properties:
         secret: { type: string, writeOnly: true }
         name: { type: [string, "null"] }
@@ -1032,7 +1036,13 @@ components:
         tickets: { $ref: "#/components/schemas/Names" }
         js-domains: { $ref: "#/components/schemas/Names" }
         drop-in: { enum: [appsecret, null] }
-        publish: { $ref: "#/components/schemas/Names" }
+        base-url: { type: string, readOnly: true }
+        publish:
+          type: [array, "null"]
+          items:
+            anyOf:
+              - { type: string, description: A preset. }
+              - { type: object, required: [key], properties: { key: { type: string }, expires-key: { type: string } } }
         callback:
           type: [object, "null"]
           description: Responses omit `token` and `aes-key`.
@@ -1046,6 +1056,9 @@ components:
               items: { anyOf: [$ref: "#/components/schemas/Subscriber", type: string] }
     Subscriber:
       type: object
+      description: >-
+        A subscriber keeps its keys and the query of its URL if `id` and `url` or `client` are sent as they were
+        returned, and both `token` and `aes-key` are omitted.
       required: [id]
       properties:
         id: { type: string }
@@ -1053,9 +1066,9 @@ components:
         client: { type: string }
         replies: { enum: [true, false, "true", "false", only] }
         types: { type: array, items: { type: string } }
-        token: { type: string, writeOnly: true }
-        aes-key: { type: string, writeOnly: true }
-        mode: { enum: [safe, plain], writeOnly: true }
+        token: { type: [string, "null"], writeOnly: true }
+        aes-key: { type: [string, "null"], writeOnly: true }
+        mode: { enum: [safe, plain] }
     Backlog:
       allOf: [$ref: "#/components/schemas/Subscriber"]
       required: [appid, backlog, lost]

@@ -46,7 +46,7 @@ struct ChangePlanner {
 
     private func putClient(_ id: String, _ patch: JSONValue) throws(ChangeRejection) -> Change {
         let previous = try entryToEdit()
-        let settings = (previous?.settings ?? .null).patched(with: patch)
+        let settings = (previous?.settings ?? .null).patched(asClient: id, with: patch)
         do {
             try settings.check(asClient: id, after: patch, in: directory)
         } catch {
@@ -119,7 +119,7 @@ struct ChangePlanner {
 
     private func putApp(_ id: AppID, _ patch: JSONValue) throws(ChangeRejection) -> Change {
         let previous = try entryToEdit()
-        let settings = (previous?.settings ?? .null).patched(with: patch)
+        let settings = (previous?.settings ?? .null).patched(asApp: id, with: patch)
         do {
             try settings.check(asApp: id, after: patch, in: directory)
         } catch {

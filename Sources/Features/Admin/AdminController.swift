@@ -56,8 +56,9 @@ package struct AdminController: Sendable {
         let keyUses = await keyUses(of: clients)
 
         return await renderQueue.render(in: slot) {
-            let documents = clients.map { document(of: $0, in: state.registry, keyUses: keyUses) }
-            return Response(json: ClientDocument.List(clients: documents.sorted { $0.id < $1.id }))
+            let sorted = clients.sorted { $0.id < $1.id }
+            let documents = sorted.map { document(of: $0, in: state.registry, keyUses: keyUses) }
+            return Response(json: ["clients": documents])
         }
     }
 
@@ -69,18 +70,18 @@ package struct AdminController: Sendable {
         let state = node.registryState
         let client = try client(context.name, in: state)
         let document = document(of: client, in: state.registry, keyUses: await keyUses(of: [client]))
-        return Response(json: document, version: document.version)
+        return Response(entry: document)
     }
 
     /// `PUT /admin/clients/ID`.
     func putClient(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let settings = try await settings(in: request, context)
+        let settings = EntryDocument.settings(in: try await body(of: request, context))
         return try await change(.putClient(context.name, settings), request, context)
     }
 
     /// `POST /admin/clients/ID/rotate`.
     func rotateKey(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let body = try await settings(in: request, context)
+        let body = try await body(of: request, context)
         let grace: Duration
         do {
             grace = try body.grace() ?? Self.defaultGrace
@@ -103,7 +104,7 @@ package struct AdminController: Sendable {
         return await renderQueue.render(in: slot) {
             let state = node.registryState
             let apps = state.directory.configuration.apps.sorted { $0.id < $1.id }
-            return Response(json: AppDocument.List(apps: apps.map { AppDocument($0, in: state.registry) }))
+            return Response(json: ["apps": apps.map { EntryDocument($0, in: state.registry) }])
         }
     }
 
@@ -114,7 +115,7 @@ package struct AdminController: Sendable {
 
     /// `PUT /admin/apps/APPID`.
     func putApp(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let settings = try await settings(in: request, context)
+        let settings = EntryDocument.settings(in: try await body(of: request, context))
         return try await change(.putApp(AppID(context.name), settings), request, context)
     }
 
@@ -126,7 +127,7 @@ package struct AdminController: Sendable {
     // MARK: Changing
 
     /// The JSON object in the body, which may be left out.
-    private func settings(in request: Request, _ context: RouteContext) async throws(APIError) -> JSONValue {
+    private func body(of request: Request, _ context: RouteContext) async throws(APIError) -> JSONValue {
         context.requester.connection.sendContinue()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
         if body.isEmpty { return .mapping([:]) }
@@ -169,9 +170,9 @@ package struct AdminController: Sendable {
         case .putClient(let id, _), .rotateKey(let id, _):
             // The key exists nowhere else, so the response must not depend on another round trip to the store.
             var document = document(of: try client(id, in: state), in: state.registry, keyUses: nil)
-            document.key = receipt.commit.change.key?.reveal()
-            document.pending = pending
-            return Response(json: document, version: document.version)
+            document.metadata.key = receipt.commit.change.key?.reveal()
+            document.metadata.pending = pending
+            return Response(entry: document)
         case .putApp(let id, _):
             return try response(withApp: id, in: state, pending: pending)
         case .revokeClient(let id):
@@ -198,9 +199,9 @@ package struct AdminController: Sendable {
         pending: [String]? = nil
     ) throws(APIError) -> Response {
         guard let app = state.directory.app(id: id.rawValue) else { throw APIError(.notFound, .appNotFound) }
-        var document = AppDocument(app, in: state.registry)
-        document.pending = pending
-        return Response(json: document, version: document.version)
+        var document = EntryDocument(app, in: state.registry)
+        document.metadata.pending = pending
+        return Response(entry: document)
     }
 
     private func client(_ id: String, in state: Registrar.State) throws(APIError) -> Client {
@@ -215,10 +216,10 @@ package struct AdminController: Sendable {
         try? await traffic.keyUses(ofKeys: clients.flatMap(\.keys).map(\.digest))
     }
 
-    private func document(of client: Client, in registry: Registry, keyUses: KeyUsesByDigest?) -> ClientDocument {
-        ClientDocument(client, in: registry) { key in
+    private func document(of client: Client, in registry: Registry, keyUses: KeyUsesByDigest?) -> EntryDocument {
+        EntryDocument(client, in: registry) { key in
             let fingerprint = node.fingerprint(of: Token(key.digest.hex))
-            return ClientDocument.Key(key, fingerprint: fingerprint, keyUses: keyUses?[key.digest, default: []])
+            return KeyDocument(key, fingerprint: fingerprint, keyUses: keyUses?[key.digest, default: []])
         }
     }
 }
@@ -231,8 +232,8 @@ private struct Removal: Encodable {
 }
 
 extension Response {
-    fileprivate init(json value: some Encodable, version: String?) {
-        self.init(json: value)
-        headers[.eTag] = version.map { "\"\($0)\"" }
+    fileprivate init(entry: EntryDocument) {
+        self.init(json: entry)
+        headers[.eTag] = entry.metadata.version.map { "\"\($0)\"" }
     }
 }

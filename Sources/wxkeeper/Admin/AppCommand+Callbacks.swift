@@ -1,4 +1,3 @@
-import Admin
 import ArgumentParser
 import Basics
 import CurlClient
@@ -53,7 +52,7 @@ extension AppCommand {
                 callback["mode"] = .null
             }
             let response = try await node.put(path(of: appid), ["callback": .mapping(callback)], onlyIf: .exists)
-            try node.printChange(response) { (_: AppDocument) in AdminPhrase.changedApp(appid).translated }
+            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
         }
     }
 
@@ -90,6 +89,7 @@ extension AppCommand {
         @Option(parsing: .upToNextOption, help: ArgumentHelp(en: "The event types to deliver.", zh: "只接收这些类型的事件。"))
         var types: [String] = []
 
+        @OptionGroup var other: SetOption
         @OptionGroup var keys: CallbackKeyOptions
         @OptionGroup var node: RemoteOptions
 
@@ -97,6 +97,9 @@ extension AppCommand {
             let words = ["id": id, "url": to, "client": client, "replies": replies]
             var subscriber = words.compactMapValues { $0.map(JSONValue.text) }.merging(try keys.read()) { $1 }
             subscriber["types"] = JSONValue(optionValues: types)
+            // Without a `token`, a subscriber of the same name and destination would keep its secrets.
+            subscriber["token"] = subscriber["token"] ?? .null
+            subscriber = try other.applied(to: subscriber)
             try await replaceSubscriber(id, of: appid, with: .mapping(subscriber), at: node)
         }
     }
@@ -124,8 +127,9 @@ extension AppCommand {
         with replacement: JSONValue?,
         at node: RemoteOptions
     ) async throws {
-        let app: AppDocument = try node.body(of: await node.get(path(of: appid)))
-        let ids = app.callback?.subscribers.map(\.id) ?? []
+        let app: JSONValue = try node.body(of: await node.get(path(of: appid)))
+        let current = app[at: ["callback", "subscribers"]]?.items ?? []
+        let ids = current.compactMap { $0.members["id"]?.string }
         guard replacement != nil || ids.contains(id) else {
             throw CommandError(.failed, AdminPhrase.noSubscriber(id, of: appid))
         }
@@ -135,8 +139,8 @@ extension AppCommand {
         let response = try await node.put(
             path(of: appid),
             patch,
-            onlyIf: app.version.map { .hasVersion($0) } ?? .exists
+            onlyIf: app.members["version"]?.string.map { .hasVersion($0) } ?? .exists
         )
-        try node.printChange(response) { (_: AppDocument) in AdminPhrase.changedApp(appid).translated }
+        try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
     }
 }

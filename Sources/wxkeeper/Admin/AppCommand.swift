@@ -1,4 +1,3 @@
-import Admin
 import ArgumentParser
 import Basics
 import KeeperRegistry
@@ -34,7 +33,7 @@ struct AppCommand: ParsableCommand {
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            try node.print(try await node.get("/admin/apps"), describe: \AppDocument.List.consoleText)
+            try node.print(try await node.get("/admin/apps"), describe: \AppList.consoleText)
         }
     }
 
@@ -52,10 +51,10 @@ struct AppCommand: ParsableCommand {
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            var settings = options.settings
+            var settings = try options.settings()
             settings["secret"] = try secret.read()
             let response = try await node.put(path(of: appid), settings, onlyIf: .isNew, isForced: secret.force)
-            try node.printChange(response) { (_: AppDocument) in AdminPhrase.addedApp(appid).translated }
+            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.addedApp(appid).translated }
         }
     }
 
@@ -74,8 +73,9 @@ struct AppCommand: ParsableCommand {
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            let response = try await node.put(path(of: appid), try unset.patch(with: options.settings), onlyIf: .exists)
-            try node.printChange(response) { (_: AppDocument) in AdminPhrase.changedApp(appid).translated }
+            let patch = try unset.patch(with: options.settings())
+            let response = try await node.put(path(of: appid), patch, onlyIf: .exists)
+            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
         }
     }
 
@@ -94,7 +94,7 @@ struct AppCommand: ParsableCommand {
         func run() async throws {
             let patch = ["secret": try secret.read()]
             let response = try await node.put(path(of: appid), patch, onlyIf: .exists, isForced: secret.force)
-            try node.printChange(response) { (_: AppDocument) in AdminPhrase.changedApp(appid).translated }
+            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
         }
     }
 
@@ -113,8 +113,20 @@ struct AppCommand: ParsableCommand {
     }
 }
 
-extension AppDocument.List {
-    fileprivate var consoleText: String {
+/// The fields of `GET /admin/apps` that `app list` prints.
+private struct AppList: Decodable {
+    struct Row: Decodable {
+        let appid: String
+        let name: String?
+        let source: Registry.Source
+        let kind: String
+        let api: String?
+        let tickets: [String]
+    }
+
+    let apps: [Row]
+
+    var consoleText: String {
         var table = TextTable(columns: AdminPhrase.appColumns)
         for app in apps {
             table.add(

@@ -58,13 +58,15 @@ struct AppOptions: ParsableArguments {
     )
     var dropIn: String?
 
+    @OptionGroup var other: SetOption
+
     /// The settings for which an option was given.
-    var settings: [String: JSONValue] {
+    func settings() throws(CommandError) -> [String: JSONValue] {
         let words = ["name": name, "kind": kind, "corpid": corpid, "api": api, "drop-in": dropIn]
         var settings = words.compactMapValues { $0.map(JSONValue.text) }
         settings["tickets"] = JSONValue(optionValues: tickets)
         settings["js-domains"] = JSONValue(optionValues: jsDomains)
         settings["publish"] = JSONValue(optionValues: publish)
-        return settings
+        return try other.applied(to: settings)
     }
 }

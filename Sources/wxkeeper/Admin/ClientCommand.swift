@@ -2,6 +2,7 @@ import Admin
 import ArgumentParser
 import Basics
 import FoundationEssentials
+import KeeperConfiguration
 import KeeperRegistry
 import Localization
 
@@ -36,7 +37,7 @@ struct ClientCommand: ParsableCommand {
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            try node.print(try await node.get("/admin/clients"), describe: \ClientDocument.List.consoleText)
+            try node.print(try await node.get("/admin/clients"), describe: \ClientList.consoleText)
         }
     }
 
@@ -54,7 +55,7 @@ struct ClientCommand: ParsableCommand {
 
         func run() async throws {
             let response = try await node.put(path(of: id), try options.settings(), onlyIf: .isNew)
-            try node.printChange(response) { (client: ClientDocument) in
+            try node.printChange(response) { (client: ClientReply) in
                 Terminal.error(AdminPhrase.addedClient(id).translated)
                 return client.key ?? ""
             }
@@ -79,7 +80,7 @@ struct ClientCommand: ParsableCommand {
         func run() async throws {
             let patch = try unset.patch(with: options.settings())
             let response = try await node.put(path(of: id), patch, onlyIf: .exists, isForced: force)
-            try node.printChange(response) { (_: ClientDocument) in AdminPhrase.changedClient(id).translated }
+            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedClient(id).translated }
         }
     }
 
@@ -108,7 +109,7 @@ struct ClientCommand: ParsableCommand {
                 path(of: id) + "/rotate",
                 body: ["grace": grace].compactMapValues(\.self)
             )
-            try node.printChange(response) { (client: ClientDocument) in
+            try node.printChange(response) { (client: ClientReply) in
                 let oldKeyEnd = client.keys.first { $0.state == .expiring }?.until.map(localTime)
                 Terminal.error(AdminPhrase.rotatedKey(of: id, oldKeyEnd: oldKeyEnd).translated)
                 return client.key ?? ""
@@ -135,9 +136,22 @@ struct ClientCommand: ParsableCommand {
     }
 }
 
-extension ClientDocument.List {
+/// The fields of a client that the commands print.
+private struct ClientReply: Decodable {
+    let id: String
+    let source: Registry.Source
+    let can: [String]
+    /// The word `all`, or a list of appids.
+    let apps: JSONValue
+    let keys: [KeyDocument]
+    let key: String?
+}
+
+private struct ClientList: Decodable {
+    let clients: [ClientReply]
+
     /// One line for each key.
-    fileprivate var consoleText: String {
+    var consoleText: String {
         var table = TextTable(columns: AdminPhrase.clientColumns)
         for client in clients {
             for key in client.keys {
@@ -145,7 +159,7 @@ extension ClientDocument.List {
                     client.id,
                     client.source.rawValue,
                     client.can.joined(separator: ","),
-                    client.apps.consoleText,
+                    client.appsText,
                     key.consoleText,
                     key.lastUseText,
                     key.seen?.map(\.address).joined(separator: ",") ?? ""
@@ -156,18 +170,18 @@ extension ClientDocument.List {
     }
 }
 
-extension ClientDocument.Apps {
+extension ClientReply {
     private static let maxListed = 3
 
-    fileprivate var consoleText: String {
-        guard case .listed(let appids) = self else { return "all" }
+    fileprivate var appsText: String {
+        guard let appids = apps.items?.compactMap(\.string) else { return "all" }
         guard !appids.isEmpty else { return "-" }
         let listed = appids.prefix(Self.maxListed).joined(separator: ",")
         return appids.count > Self.maxListed ? "\(listed),+\(appids.count - Self.maxListed)" : listed
     }
 }
 
-extension ClientDocument.Key {
+extension KeyDocument {
     fileprivate var consoleText: String {
         switch state {
         case .current: AdminPhrase.keyCurrent.translated

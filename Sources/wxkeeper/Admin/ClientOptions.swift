@@ -43,6 +43,8 @@ struct ClientOptions: ParsableArguments {
     )
     var limits: [String] = []
 
+    @OptionGroup var other: SetOption
+
     /// The settings for which an option was given.
     func settings() throws(CommandError) -> [String: JSONValue] {
         var settings: [String: JSONValue] = [:]
@@ -53,7 +55,7 @@ struct ClientOptions: ParsableArguments {
         if !limits.isEmpty {
             settings["limits"] = .mapping(try rates())
         }
-        return settings
+        return try other.applied(to: settings)
     }
 
     private func rates() throws(CommandError) -> [String: JSONValue] {

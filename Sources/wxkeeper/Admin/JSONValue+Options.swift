@@ -14,3 +14,10 @@ extension [String] {
         flatMap { $0.split(separator: ",") }.map(String.init)
     }
 }
+
+extension String {
+    /// The path of a nested key, such as `limits.reads`.
+    var splitAtDots: [String] {
+        split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+    }
+}

@@ -12,11 +12,11 @@ struct UnsetOption: ParsableArguments {
 
     /// Adds a null for each setting to unset, and throws if there is nothing to change.
     func patch(with settings: [String: JSONValue]) throws(CommandError) -> [String: JSONValue] {
-        var patch = settings
-        for key in unset.splitAtCommas where patch[key] == nil {
-            patch[key] = .null
+        var patch = JSONValue.mapping(settings)
+        for key in unset.splitAtCommas where patch[at: key.splitAtDots] == nil {
+            patch[at: key.splitAtDots] = .null
         }
-        guard !patch.isEmpty else { throw CommandError(.usage, AdminPhrase.nothingToSet) }
-        return patch
+        guard !patch.members.isEmpty else { throw CommandError(.usage, AdminPhrase.nothingToSet) }
+        return patch.members
     }
 }

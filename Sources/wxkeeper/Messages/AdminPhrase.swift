@@ -15,6 +15,11 @@ package enum AdminPhrase {
         zh: "没有要修改的内容：请至少指定一个选项，见 --help"
     )
 
+    package static let assignmentRule = Localized(
+        en: "expected KEY=VALUE, such as limits.reads=100/s",
+        zh: "格式为 配置项=值，例如 limits.reads=100/s"
+    )
+
     package static let limitRule = Localized(
         en: "expected NAME=RATE, such as reads=100/s",
         zh: "格式为 名称=速率，例如 reads=100/s"

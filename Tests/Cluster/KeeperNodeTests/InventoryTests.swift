@@ -8,27 +8,25 @@ import Testing
 @testable import NodeFixtures
 
 @Suite struct InventoryTests {
-    /// Nodes of different versions compare these hashes, so renaming a case in Swift must not change them.
-    @Test func `mirrors are hashed with stable names`() {
-        let keyring = Keyring(Secret("cluster-secret"))
-        var app = makeApp()
-        app.mirrors = [MirrorKey("a", .token), MirrorKey("b", .quotedToken), MirrorKey("c", .end(lessSeconds: 120))]
+    private let keyring = Keyring(Secret("cluster-secret"))
+
+    /// Nodes of different versions compare these hashes, so a setting that is not used must not change them.
+    @Test func `settings are hashed in a fixed format, sorted and without labels`() {
+        let app = makeApp(tickets: [.card, .jsapi], mirror: "a")
 
         let inventory = Inventory(apps: [app], clients: [], keyring: keyring)
 
-        let facts = [
-            "api stable", "corpid ", "base-url ", "drop-in false",
-            "publish a token", "publish b quotedToken", "publish c end(lessSeconds: 120)",
-        ]
-        #expect(inventory.items[.app(shop)]?[.settings] == keyring.inventoryHash(of: facts))
+        let text = #"{api:"stable",appid:"wxshop",publish:[{key:"a"}],tickets:["jsapi","wx_card"]}"#
+        #expect(inventory.items[.app(shop)]?[.settings] == keyring.inventoryHash(of: [text]))
     }
 
-    /// If this fails, add the new property to the facts in `Inventory+Configuration.swift`, and then count it here.
-    @Test func `the inventory covers every property of an app and a client`() {
-        let client = Client(defaultKey: Secret("key"))
+    @Test func `a secret that the API hides still changes the digest`() {
+        let digests = ["one", "two"].map { token in
+            var app = makeApp()
+            app.callback = CallbackSettings(token: Secret(token), aesKey: nil)
+            return Inventory(apps: [app], clients: [], keyring: keyring).digest
+        }
 
-        #expect(Mirror(reflecting: makeApp()).children.count == 12)
-        #expect(Mirror(reflecting: client).children.count == 7)
-        #expect(Mirror(reflecting: client.limits).children.count == 3)
+        #expect(digests[0] != digests[1])
     }
 }

@@ -118,6 +118,34 @@ import WeChatSimulator
             try await eventually(cluster.admin(0), shows: #""level":"healthy""#)
         }
     }
+
+    @Test func `what GET returns can be PUT`() async throws {
+        try await withCluster {
+            $0.nodes = 1
+        } do: { cluster in
+            let admin = cluster.admin(0)
+            let secret = "the-secret-of-the-new-app"
+            cluster.wechat.put(SimulatedApp(id: "wxnew", secret: secret))
+            let entries = [
+                (path: "/admin/apps/wxnew", json: #"{"secret":"\#(secret)","drop-in":"appsecret"}"#, key: "drop-in"),
+                (path: "/admin/clients/shop", json: #"{"apps":"all","from":["10.0.0.0/8"]}"#, key: "from"),
+            ]
+
+            for entry in entries {
+                try await admin.send("PUT", entry.path, json: entry.json)
+                let shown = try await admin.get(entry.path)
+                let setting = try #require(shown[entry.key])
+
+                let response = try await admin.send("PUT", entry.path, json: shown.text)
+
+                #expect(response.status == 200, "\(response.text)")
+                #expect(response[entry.key] == setting)
+            }
+            for ownKey in [#"{"key":"my-very-own-key-0123"}"#, #"{"keys":[{"value":"my-very-own-key-0123"}]}"#] {
+                #expect(try await admin.send("PUT", "/admin/clients/shop", json: ownKey).status == 400)
+            }
+        }
+    }
 }
 
 extension Cluster {

@@ -107,4 +107,18 @@ import WeChatSimulator
             #expect(start.errors.contains("wxkeeper/registry"))
         }
     }
+
+    @Test func `any setting can be set and unset by its key`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            let options = #"--set apps=all --set 'can=["call"]' --set limits.reads=5/s --set limits.calls=7/s"#
+            try await machine.run("wxkeeper client add shop \(options)").checked()
+
+            let client = try await machine.run("wxkeeper client set shop --unset limits.calls --json").checked()
+
+            #expect(client.contains(#""can":["call"]"#))
+            #expect(client.contains(#""limits":{"reads":"5/s","reports":"20/s"}"#))
+        }
+    }
 }

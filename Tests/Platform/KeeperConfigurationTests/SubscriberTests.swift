@@ -58,7 +58,8 @@ import Testing
 
     @Test func `a patch that lists only a subscriber's id keeps it and its secrets`() throws {
         let before = try setting(subscribers: #"{"id":"a","client":"a","token":"BBBBB"},{"id":"b","client":"b"}"#)
-        let after = before.patched(with: try setting(subscribers: #""a",{"id":"c","client":"c"}"#))
+        let patch = try setting(subscribers: #""a",{"id":"c","client":"c"}"#)
+        let after = before.patched(asApp: AppID("wx2"), with: patch)
 
         let subscribers = try #require(after.app(id: AppID("wx2"))?.callback?.subscribers)
         #expect(subscribers.map { "\($0.id.name) \($0.token.reveal())" } == ["a BBBBB", "c AAAAA"])

@@ -4,22 +4,32 @@ import KeeperCore
 import Storage
 
 extension Inventory {
+    private static let labelKeys = ["name", "kind"]
+    private static let permissionKeys = ["can", "apps", "calls", "from"]
+
     /// Hashes the settings of apps and clients, regardless of the order of lists and of where secrets are stored.
     ///
     /// An app's `name` and `kind` are left out, since they are only labels.
     init(apps: [App], clients: [Client], keyring: Keyring) {
+        func hash(_ settings: [String: JSONValue]) -> Fingerprint {
+            keyring.inventoryHash(of: [JSONValue.mapping(settings).canonicalText])
+        }
+
         var items: [Item: [Aspect: Fingerprint]] = [:]
         for app in apps {
+            let settings = app.settings(withSecrets: true).members.filter { !Self.labelKeys.contains($0.key) }
             items[.app(app.id)] = [
                 .secret: keyring.inventoryHash(of: [app.secret.reveal()]),
-                .settings: keyring.inventoryHash(of: app.settingFacts),
+                .settings: hash(settings.filter { $0.key != "secret" }),
             ]
         }
         for client in clients {
+            let settings = client.settings.members
+            let keys = client.keys.map { "\($0.digest.hex) until \($0.expiry ?? .max)" }
             items[.client(client.id)] = [
-                .keys: keyring.inventoryHash(of: client.keyFacts),
-                .permissions: keyring.inventoryHash(of: client.permissionFacts),
-                .settings: keyring.inventoryHash(of: client.limitFacts),
+                .keys: keyring.inventoryHash(of: keys),
+                .permissions: hash(settings.filter { Self.permissionKeys.contains($0.key) }),
+                .settings: hash(settings.filter { !Self.permissionKeys.contains($0.key) }),
             ]
         }
 
@@ -27,5 +37,24 @@ extension Inventory {
             hashes.map { aspect, hash in "\(item.name) \(aspect.rawValue) \(hash)" }
         }
         self.init(items: items, digest: keyring.inventoryHash(of: allHashes))
+    }
+}
+
+extension JSONValue {
+    /// The value with its keys and lists sorted.
+    ///
+    /// Nodes of different versions compare hashes of this text, so its format must not change.
+    fileprivate var canonicalText: String {
+        switch self {
+        case .null:
+            return "null"
+        case .text(let text):
+            return JSON.quoted(text)
+        case .list(let items):
+            return "[\(items.map(\.canonicalText).sorted().joined(separator: ","))]"
+        case .mapping(let members):
+            let pairs = members.map { "\($0.key):\($0.value.canonicalText)" }
+            return "{\(pairs.sorted().joined(separator: ","))}"
+        }
     }
 }

@@ -5,6 +5,32 @@ package import KeeperCore
 extension JSONValue {
     private static let allowedGrace = Duration.zero ... .seconds(30 * 86_400)
 
+    // MARK: Applying a change
+
+    /// Applies the body of a `PUT` to an app's stored settings.
+    package func patched(asApp id: AppID, with patch: JSONValue) -> JSONValue {
+        var changes = patch.changes(from: app(id: id)?.settings(withSecrets: false))
+        Subscriber.restoreSecrets(in: &changes, from: self)
+        return patched(with: changes)
+    }
+
+    /// Applies the body of a `PUT` to a client's stored settings.
+    package func patched(asClient id: String, with patch: JSONValue) -> JSONValue {
+        var changes = patch.changes(from: client(id: id)?.settings).members
+        // Only an admin has a default for `apps`, so new permissions may need the unchanged value to be stored.
+        if changes["can"] != nil {
+            changes["apps"] = patch.members["apps"]
+        }
+        return patched(with: .mapping(changes))
+    }
+
+    /// Drops the settings that only repeat what `GET` shows.
+    ///
+    /// Storing them would turn defaults and inherited values into explicit ones, and list them in the history.
+    private func changes(from shown: JSONValue?) -> JSONValue {
+        .mapping(members.filter { key, value in value != shown?.members[key] })
+    }
+
     // MARK: Checking a change
 
     /// Validates these settings for an app that will be added to the directory or replace one in it.

@@ -8,6 +8,12 @@ package enum JSONValue: Equatable, Sendable, CustomReflectable {
     case list([JSONValue])
     case mapping([String: JSONValue])
 
+    /// Creates a list of strings, or returns nil if there are none.
+    package init?(nonEmpty strings: [String]) {
+        guard !strings.isEmpty else { return nil }
+        self = .list(strings.map(JSONValue.text))
+    }
+
     package var customMirror: Mirror { Mirror(self, children: []) }
 
     /// The members of a mapping, or an empty dictionary for any other value.
@@ -16,14 +22,48 @@ package enum JSONValue: Equatable, Sendable, CustomReflectable {
         return members
     }
 
+    /// The items of a list, or nil for any other value.
+    package var items: [JSONValue]? {
+        guard case .list(let items) = self else { return nil }
+        return items
+    }
+
+    /// The text of a scalar, or nil for any other value.
+    package var string: String? {
+        guard case .text(let text) = self else { return nil }
+        return text
+    }
+
+    /// The value at a path of keys; setting it creates the mappings along the way.
+    package subscript(at path: [String]) -> JSONValue? {
+        get { path.reduce(Optional(self)) { value, key in value?.members[key] } }
+        set {
+            guard let key = path.first else { return }
+            var members = members
+            if path.count == 1 {
+                members[key] = newValue
+            } else {
+                members[key, default: .null][at: Array(path.dropFirst())] = newValue
+            }
+            self = .mapping(members)
+        }
+    }
+
+    /// Compares text as bytes, because requests are compared with stored settings before they are validated.
+    package static func == (left: JSONValue, right: JSONValue) -> Bool {
+        switch (left, right) {
+        case (.null, .null): true
+        case (.text(let left), .text(let right)): left.utf8.elementsEqual(right.utf8)
+        case (.list(let left), .list(let right)): left == right
+        case (.mapping(let left), .mapping(let right)): left == right
+        default: false
+        }
+    }
+
     /// Applies a JSON merge patch (RFC 7396): omitted keys keep their values, and null removes a key.
     ///
-    /// A list replaces the previous list. But a subscriber's secrets cannot be read back and sent again, so a bare name
-    /// in a list refers to the previous item with that `id`.
+    /// A list replaces the previous list.
     package func patched(with patch: JSONValue) -> JSONValue {
-        if case .list(let items) = patch, case .list(let previousItems) = self {
-            return .list(items.map { item in previousItems.first { $0.members["id"] == item } ?? item })
-        }
         guard case .mapping(let changes) = patch else { return patch }
 
         var members = members

@@ -1,5 +1,5 @@
 import Basics
-package import KeeperCore
+import KeeperCore
 
 extension MirrorKey {
     private static let maxMirrorsPerApp = 16
@@ -33,11 +33,26 @@ extension MirrorKey {
         }
     }
 
-    /// Returns the presets that an app publishes, followed by the names of its other keys.
-    package static func names(of app: App) -> [String] {
-        let presets = Preset.allCases.filter { $0.keys(of: app.id).allSatisfy(app.mirrors.contains) }
-        let keysOfPresets = presets.flatMap { $0.keys(of: app.id) }
-        return presets.map(\.rawValue) + app.mirrors.filter { !keysOfPresets.contains($0) }.map(\.name)
+    /// Writes an app's `publish`, or returns nil if it has no mirrors.
+    static func settings(of app: App) -> JSONValue? {
+        // Each mirror is a key for the token, optionally followed by a key for its expiry.
+        var mirrors: [[MirrorKey]] = []
+        for key in app.mirrors {
+            if case .end = key.content, let last = mirrors.indices.last {
+                mirrors[last].append(key)
+            } else {
+                mirrors.append([key])
+            }
+        }
+        return mirrors.isEmpty ? nil : .list(mirrors.map { settings(ofMirror: $0, of: app.id) })
+    }
+
+    private static func settings(ofMirror keys: [MirrorKey], of app: AppID) -> JSONValue {
+        if let preset = Preset.allCases.first(where: { $0.keys(of: app) == keys }) {
+            return .text(preset.rawValue)
+        }
+        let names = keys.map { JSONValue.text($0.name) }
+        return .mapping(Dictionary(uniqueKeysWithValues: zip(["key", "expires-key"], names)))
     }
 
     /// Reads an app's `publish`.

@@ -70,3 +70,28 @@ package struct App: Equatable, Sendable {
         return spec
     }
 }
+
+extension App {
+    /// The app in the keys of the configuration file.
+    ///
+    /// The admin API shows this without secrets, and nodes compare a keyed hash of it with secrets. Omit a new setting
+    /// while it has its default, or nodes will report a difference during a rolling upgrade.
+    package func settings(withSecrets: Bool) -> JSONValue {
+        var settings: [String: JSONValue] = [:]
+        settings["appid"] = .text(id.rawValue)
+        settings["name"] = nameBesidesID.map(JSONValue.text)
+        settings["kind"] = .text(kind.rawValue)
+        settings["api"] = kind == .wecom ? nil : .text(tokenType.name)
+        settings["corpid"] = corporation.map(JSONValue.text)
+        settings["base-url"] = baseURL.map(JSONValue.text)
+        settings["tickets"] = .list(tickets.map { .text($0.rawValue) })
+        settings["js-domains"] = JSONValue(nonEmpty: jsDomains)
+        settings["drop-in"] = takesSecretAsKey ? .text("appsecret") : nil
+        settings["publish"] = MirrorKey.settings(of: self)
+        settings["callback"] = callback?.settings(withSecrets: withSecrets)
+        if withSecrets {
+            settings["secret"] = .text(secret.reveal())
+        }
+        return .mapping(settings)
+    }
+}

@@ -17,3 +17,17 @@ package struct CallbackSettings: Equatable, Sendable {
         self.subscribers = subscribers
     }
 }
+
+extension CallbackSettings {
+    /// The `callback` section of `App.settings(withSecrets:)`.
+    func settings(withSecrets: Bool) -> JSONValue {
+        var settings: [String: JSONValue] = [:]
+        settings["mode"] = .text(aesKey == nil ? "plain" : "safe")
+        settings["subscribers"] = .list(subscribers.map { $0.settings(withSecrets: withSecrets) })
+        if withSecrets {
+            settings["token"] = .text(token.reveal())
+            settings["aes-key"] = aesKey.map { .text($0.reveal()) }
+        }
+        return .mapping(settings)
+    }
+}

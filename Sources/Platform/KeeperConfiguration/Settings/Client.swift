@@ -91,3 +91,22 @@ package struct Client: Sendable, Equatable {
         return networks.contains { $0.contains(address) }
     }
 }
+
+extension Client {
+    /// The client in the keys of the configuration file, without `key` and `keys`.
+    ///
+    /// The admin API shows this, and nodes compare a keyed hash of it. Omit a new setting while it has its default, or
+    /// nodes will report a difference during a rolling upgrade.
+    package var settings: JSONValue {
+        let appids = apps?.map(\.rawValue).sorted().map(JSONValue.text)
+
+        var settings: [String: JSONValue] = [:]
+        settings["id"] = .text(id)
+        settings["apps"] = appids.map(JSONValue.list) ?? .text("all")
+        settings["can"] = .list(Permission.allCases.filter(permissions.contains).map { .text($0.rawValue) })
+        settings["calls"] = JSONValue(nonEmpty: calls)
+        settings["from"] = JSONValue(nonEmpty: networks.map(\.description))
+        settings["limits"] = limits.settings
+        return .mapping(settings)
+    }
+}

@@ -6,4 +6,10 @@ package struct Limits: Sendable, Equatable {
     package var reports = 20
     /// Calls through the gateway.
     package var calls: Int?
+
+    /// The `limits` section of `Client.settings`.
+    var settings: JSONValue {
+        let rates = ["reads": reads, "reports": reports, "calls": calls].compactMapValues(\.self)
+        return .mapping(rates.mapValues { .text("\($0)/s") })
+    }
 }

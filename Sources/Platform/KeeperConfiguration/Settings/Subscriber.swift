@@ -72,6 +72,25 @@ package struct Subscriber: Equatable, Sendable {
         return client
     }
 }
+
+extension Subscriber {
+    /// One item of `callback.subscribers`, in which the query of the URL counts as a secret.
+    func settings(withSecrets: Bool) -> JSONValue {
+        var settings: [String: JSONValue] = [:]
+        settings["id"] = .text(id.name)
+        settings["url"] = url.map { .text(withSecrets ? $0.text : $0.description) }
+        settings["client"] = client.map(JSONValue.text)
+        settings["replies"] = .text(replies.rawValue)
+        settings["types"] = JSONValue(nonEmpty: types)
+        settings["mode"] = .text(aesKey == nil ? "plain" : "safe")
+        if withSecrets {
+            settings["token"] = .text(token.reveal())
+            settings["aes-key"] = aesKey.map { .text($0.reveal()) }
+        }
+        return .mapping(settings)
+    }
+}
+
 extension Subscriber.ID: Localizable {
     package func text(in language: Language) -> String { description.text(in: language) }
 }

@@ -141,7 +141,7 @@ function appFacts(app) {
     [t("Tickets", "ticket"), enumerate(app.tickets ?? []) || t("None", "无")],
     [t("JS-SDK domains", "JS 安全域名"), app["js-domains"] && enumerate(app["js-domains"])],
     [t("Drop-in paths", "兼容接口"), app["drop-in"] && t("Accept the AppSecret too", "也接受 AppSecret")],
-    [t("Mirrors in Redis", "Redis 镜像"), app.publish && enumerate(app.publish)],
+    [t("Mirrors in Redis", "Redis 镜像"), app.publish && enumerate(app.publish.flatMap(mirrorNames))],
     sourceFact(app),
   );
   return [list, whereToChange(app, "apps")];
@@ -150,4 +150,9 @@ function appFacts(app) {
 function appEvents({ rotations, changes = [] }) {
   const entries = [...rotations, ...changes].sort((one, other) => other.at_ms - one.at_ms);
   return eventList(entries, 10);
+}
+
+/** A mirror is the name of a preset, or an object with custom Redis keys. */
+function mirrorNames(mirror) {
+  return typeof mirror === "string" ? [mirror] : [mirror.key, mirror["expires-key"]].filter(Boolean);
 }

@@ -117,6 +117,8 @@ function showAddSubscriber(app) {
     const subscriber = typedFields(values, "id", ...keys, ...destination);
     // A subscriber without a `mode` follows its app, so we save the choice whenever either is in plain mode.
     if ([values.get("mode"), app.callback.mode].includes("plain")) subscriber.mode = values.get("mode");
+    // Without a `token`, a subscriber of the same name and destination would keep its secrets.
+    subscriber.token ??= null;
     subscriber.types = typedList(values.get("types")) ?? undefined;
     const others = ids.filter(id => id !== subscriber.id);
     return putCallback(app, { subscribers: [...others, subscriber] }, t("The subscriber is added", "订阅方已添加"));

@@ -1,0 +1,71 @@
+import KeeperConfiguration
+import KeeperCore
+import KeeperRegistry
+
+/// An app or a client as the API returns it: its settings without secrets, and read-only fields in the same object.
+struct EntryDocument: Encodable {
+    struct Metadata: Encodable {
+        enum CodingKeys: String, CodingKey {
+            case source, version, keys, key, pending
+            case changedBy = "changed_by"
+            case changedAt = "changed_at"
+        }
+
+        let source: Registry.Source
+        /// This and the next two are nil for an entry from the file.
+        let version: String?
+        let changedBy: String?
+        let changedAt: String?
+        /// A client's keys, newest first or in the order of the file.
+        var keys: [KeyDocument]?
+        /// A client's new key, set only in the response to the change that created it.
+        var key: String?
+        /// The live nodes that have not confirmed a change, set only in the response to that change.
+        var pending: [String]?
+
+        init(_ header: RegistryEntry.Header?) {
+            source = header == nil ? .file : .api
+            version = header?.version.description
+            changedBy = header?.author
+            changedAt = header.map { rfc3339(unixSeconds: $0.changedAt) }
+        }
+    }
+
+    private let settings: JSONValue
+    var metadata: Metadata
+
+    init(_ app: App, in registry: Registry) {
+        settings = app.settings(withSecrets: false)
+        metadata = Metadata(registry.header(of: .app(app.id)))
+    }
+
+    init(_ client: Client, in registry: Registry, describeKey: (Client.Key) -> KeyDocument) {
+        settings = client.settings
+        metadata = Metadata(registry.header(of: .client(client.id)))
+        metadata.keys = client.keys.map(describeKey)
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        try settings.members.encode(to: encoder)
+        try metadata.encode(to: encoder)
+    }
+
+    /// Removes the read-only fields from the body of a `PUT`.
+    ///
+    /// An attempt to choose a client's key is left in, so that it is rejected instead of appearing to succeed.
+    static func settings(in body: JSONValue) -> JSONValue {
+        let settings = body.members.filter { name, value in
+            switch Metadata.CodingKeys(rawValue: name) {
+            case nil, .key: true
+            case .keys: !isListOfKeyDocuments(value)
+            default: false
+            }
+        }
+        return .mapping(settings)
+    }
+
+    private static func isListOfKeyDocuments(_ value: JSONValue) -> Bool {
+        guard let items = value.items else { return false }
+        return items.allSatisfy { $0.members["id"] != nil }
+    }
+}

@@ -1,0 +1,140 @@
+import Basics
+import KeeperCore
+import Testing
+
+@testable import KeeperConfiguration
+
+@Suite struct SerializationTests {
+    private static let aesKey = "SECRET" + String(repeating: "A", count: 37)
+    private static let ownAESKey = "SECRET" + String(repeating: "B", count: 37)
+
+    /// Together, the samples use every setting, in the form in which it is serialized.
+    ///
+    /// Every secret contains the word SECRET.
+    private static let apps = [
+        """
+        {"appid": "wx1", "name": "Shop", "secret": "the-SECRET-of-the-app", "kind": "mini-program", "api": "classic",
+         "tickets": ["jsapi"], "js-domains": ["a.example"], "drop-in": "appsecret", "publish": ["wechatpy", "seed"],
+         "callback": {"mode": "safe", "token": "SECRET1", "aes-key": "\(aesKey)", "subscribers": [
+           {"id": "a", "url": "http://10.0.0.1/wx?k=SECRET", "replies": "true", "types": ["text"], "mode": "safe",
+            "token": "SECRET2", "aes-key": "\(ownAESKey)"},
+           {"id": "b", "client": "b", "replies": "false", "mode": "plain", "token": "SECRET3"}]}}
+        """,
+        #"{"appid": "wx1", "secret": "the-SECRET-of-the-app", "kind": "wecom", "corpid": "ww1", "tickets": []}"#,
+    ]
+    private static let fileOnlySettings = """
+        "base-url": "https://a.example", "publish": [{"key": "wx:access_token:wx1", "expires-key": "b"}, {"key": "c"}]
+        """
+    private static let client = """
+        {"id": "shop", "apps": ["wx1", "wx2"], "can": ["read", "call"], "calls": ["/cgi-bin/"], "from": ["10.0.0.0/8"],
+         "limits": {"reads": "1/s", "reports": "2/s", "calls": "3/s"}}
+        """
+
+    private let appid = AppID("wx1")
+
+    // MARK: Writing
+
+    /// `ReferenceTests` ensures that the documented keys are exactly those that are read.
+    @Test func `the samples use every setting`() throws {
+        let apps = try (Self.apps + ["{\(Self.fileOnlySettings)}"]).map(json)
+        let used = keyPaths(in: .list(apps), at: "apps") + keyPaths(in: try json(Self.client), at: "clients[]")
+        let clientKeys = ["key", "key.until", "keys", "keys[].until"].map { "clients[].\($0)" }
+
+        let settings = try documentedKeys().filter { $0.hasPrefix("apps[]") || $0.hasPrefix("clients[]") }
+        let missing = Set(settings).subtracting(used).subtracting(clientKeys)
+
+        #expect(missing.isEmpty, "add these to a sample in this file")
+    }
+
+    @Test(arguments: apps)
+    func `an app is written as it was read`(sample: String) throws {
+        let settings = try json(sample)
+
+        #expect(text(settings.app(id: appid)?.settings(withSecrets: true)) == text(settings))
+    }
+
+    @Test func `file-only settings are written as they were read`() throws {
+        let configuration = try read(cluster("redis://localhost") + "node: { id: a }\n" + app(Self.fileOnlySettings))
+        let written = configuration.apps[0].settings(withSecrets: true)
+
+        for (key, value) in try json("{\(Self.fileOnlySettings)}").members {
+            #expect(text(written.members[key]) == text(value))
+        }
+    }
+
+    @Test func `a client is written as it was read`() throws {
+        let settings = try json(Self.client)
+
+        #expect(text(settings.client(id: "shop")?.settings) == text(settings))
+    }
+
+    @Test(arguments: apps)
+    func `secrets are not shown`(sample: String) throws {
+        let app = try #require(try json(sample).app(id: appid))
+
+        #expect(!text(app.settings(withSecrets: false)).contains("SECRET"))
+    }
+
+    // MARK: Sending settings back
+
+    @Test(arguments: apps + [#"{"secret": "the-SECRET-of-the-app"}"#])
+    func `sending an app back changes nothing`(sample: String) throws {
+        let stored = try json(sample)
+        let shown = try #require(stored.app(id: appid)).settings(withSecrets: false)
+
+        #expect(text(stored.patched(asApp: appid, with: shown)) == text(stored))
+    }
+
+    @Test(arguments: [client, #"{"can": ["admin"]}"#])
+    func `sending a client back changes nothing`(sample: String) throws {
+        let stored = try json(sample)
+        let shown = try #require(stored.client(id: "shop")).settings
+
+        #expect(text(stored.patched(asClient: "shop", with: shown)) == text(stored))
+    }
+
+    @Test func `an edited subscriber keeps its secrets`() throws {
+        let subscriber = try subscriber(after: #"{"id": "a", "url": "http://10.0.0.1/wx", "types": ["image"]}"#)
+
+        #expect(subscriber.types == ["image"])
+        #expect(subscriber.url?.query == "k=SECRET")
+        #expect(subscriber.token == Secret("SECRET2"))
+        #expect(subscriber.aesKey == Secret(Self.ownAESKey))
+    }
+
+    @Test(arguments: [
+        #"{"id": "a", "url": "http://10.0.0.2/wx"}"#,
+        #"{"id": "a", "url": "http://10.0.0.1/other"}"#,
+        #"{"id": "a", "client": "other"}"#,
+        #"{"id": "b", "client": "other"}"#,
+        #"{"id": "a", "url": "http://10.0.0.1/wx", "token": null}"#,
+    ])
+    func `a redirected or reset subscriber loses its secrets`(edit: String) throws {
+        let subscriber = try subscriber(after: edit)
+
+        #expect(subscriber.url?.query == nil)
+        #expect(subscriber.token == Secret("SECRET1"))
+        #expect(subscriber.aesKey == Secret(Self.aesKey))
+    }
+
+    private func subscriber(after edit: String) throws -> Subscriber {
+        let patch = try json(#"{"callback": {"subscribers": [\#(edit)]}}"#)
+        let settings = try json(Self.apps[0]).patched(asApp: appid, with: patch)
+        return try #require(settings.app(id: appid)?.callback?.subscribers.first)
+    }
+
+    private func json(_ text: String) throws -> JSONValue {
+        try JSON.decode(from: text.utf8)
+    }
+
+    /// A failed comparison of two `JSONValue`s would not show their contents.
+    private func text(_ value: JSONValue?) -> String {
+        String(utf8: JSON.encode(value))
+    }
+
+    private func keyPaths(in value: JSONValue, at path: String) -> [String] {
+        let inItems = (value.items ?? []).flatMap { keyPaths(in: $0, at: path + "[]") }
+        let inMembers = value.members.flatMap { keyPaths(in: $0.value, at: "\(path).\($0.key)") }
+        return [path] + inItems + inMembers
+    }
+}
