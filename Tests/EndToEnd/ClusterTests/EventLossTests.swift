@@ -130,7 +130,9 @@ import WeChatSimulator
             var messages: Set<String> = []
             try await eventually("a push is not acknowledged") {
                 let message = SimulatedPusher.text("\(messages.count)" + String(repeating: ".", count: 50_000))
-                guard try await stage.push(message, .init { $0.attempts = 1 }) == .success else { return true }
+                guard try await stage.push(message, .init { $0.timeout = .seconds(30) }) == .success else {
+                    return true
+                }
                 messages.insert(message)
                 return false
             }

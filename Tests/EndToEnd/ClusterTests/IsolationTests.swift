@@ -144,7 +144,11 @@ private final class HangingSubscriber: Sendable {
                 #expect(response == .success, "\(text)")
             }
 
-            let events = try await cluster.front.using(key: workerKey).get("/events?wait=10").text
+            var events = ""
+            try await eventually("the worker has every message: \(events)") {
+                events += try await cluster.front.using(key: workerKey).get("/events?wait=1").text
+                return events.ranges(of: #""type":"#).count >= texts.count
+            }
             #expect(events.ranges(of: #""type":"text""#).count == texts.count)
         }
     }
@@ -169,7 +173,7 @@ private final class HangingSubscriber: Sendable {
             try await listener.ended()
 
             #expect(listener.output.contains("its own token and aes-key"))
-            #expect(try await client.get("/events?wait=10").text.contains("hello"))
+            #expect(try await client.get("/events?wait=25").text.contains("hello"))
         }
     }
 

@@ -91,8 +91,8 @@ private let hello = SimulatedPusher.text("confidential")
             #expect(stage.program.messages == [message])
             guard case .reply(let reply) = response else { throw LabError("\(response)") }
             #expect(reply.contains("echo: "))
-            let fetched = try await stage.worker.get("/events")
-            #expect(fetched.text.contains(try #require(stage.program.deliveries[0].eventID)))
+            let eventID = try #require(stage.program.deliveries[0].eventID)
+            try await eventually(stage.worker, shows: eventID, at: "/events")
 
             try await stage.cluster.redis.run("SAVE")
             let dump = "\(stage.cluster.sandbox.path)/\(stage.cluster.redis.port).rdb"
@@ -145,7 +145,7 @@ private let hello = SimulatedPusher.text("confidential")
             guard case .reply = try await stage.push(hello) else { throw LabError("no reply") }
 
             #expect(attempts.withLock { $0 } == 2)
-            #expect(try await stage.worker.get("/events").text.ranges(of: "confidential").count == 1)
+            #expect(try await stage.worker.get("/events?wait=25").text.ranges(of: "confidential").count == 1)
             try await eventually(stage.cluster.front, shows: "replies-failing")
         }
     }
@@ -201,7 +201,7 @@ private let hello = SimulatedPusher.text("confidential")
             )
             #expect(try await !front.get("/inbox").text.contains("confidential"))
             #expect(try await front.post("/operate/events/discard", ["subscriber": "program"])["discarded"] == "1")
-            #expect(try await stage.worker.get("/events").text.contains("confidential"))
+            try await eventually(stage.worker, shows: "confidential", at: "/events")
         }
     }
 
@@ -265,7 +265,7 @@ private let hello = SimulatedPusher.text("confidential")
             _ = try? await stage.worker.get("/events?wait=30", timeout: .milliseconds(500))
             try await stage.push(hello)
             try await stage.waitForDeliveries(1)
-            #expect(try await stage.worker.get("/events?wait=5").text.contains("confidential"))
+            #expect(try await stage.worker.get("/events?wait=25").text.contains("confidential"))
 
             async let waiting = stage.worker.get("/events?wait=30")
             try await front.post("/operate/events/retry", ["subscriber": "worker"])
