@@ -69,7 +69,7 @@ extension FuzzTarget {
     private static let recordSeed = """
         {"call": {"id": 1, "window": [0, 1000000000000000000]}, "isInDoubt": true, "version": 5,
          "credential": {"account": "aa", "cause": "due", "earlier": ["ee"], "epoch": 3, "expiresAt": {"nanoseconds": 9},
-           "fetchedAt": {"nanoseconds": 8}, "fingerprint": "ff", "life": [0, 1000000000000000000],
+           "fetchedAt": {"nanoseconds": 8}, "fingerprint": "ff", "lifetime": [0, 1000000000000000000],
            "token": {"secret": "t"}, "tokenType": {"ticket": {"_0": "wx_card"}}, "version": 5}}
         """
 

@@ -84,12 +84,12 @@ enum FuzzTarget: String, CaseIterable {
     /// Encrypts the input first, since random ciphertext would hardly ever get past the padding.
     private func decryptCallback(_ input: [UInt8]) -> Bool {
         guard let cipher = CallbackCipher(aesKey: Secret(String(repeating: "A", count: 43))) else { return false }
-        _ = cipher.open(String(utf8: input))
+        _ = cipher.decrypt(String(utf8: input))
 
         let zeroKey = [UInt8](repeating: 0, count: 32)
         let wholeBlocks = Array(input.dropLast(input.count % Crypto.blockSize))
         let ciphertext = Crypto.encryptCBC(wholeBlocks, key: zeroKey, iv: Array(zeroKey.prefix(Crypto.blockSize)))
-        return cipher.open(Data(ciphertext).base64EncodedString()) != nil
+        return cipher.decrypt(Data(ciphertext).base64EncodedString()) != nil
     }
 
     private func parseConfiguration(_ input: [UInt8]) -> Bool {

@@ -35,7 +35,7 @@ package struct Node: Sendable {
     private var nextTick = Instant.origin
     private var nextLeaderRetry = Instant.origin
     /// Whether a node that is shutting down has tried to release the lease and to leave the list of nodes.
-    private var hasSaidGoodbye = false
+    private var hasTriedToLeave = false
 
     /// Creates a node, which starts running when it gets its first event.
     /// - Parameters:
@@ -72,14 +72,14 @@ package struct Node: Sendable {
     /// When to send `woke` if no other event arrives, or `.never` if the node is only waiting for replies.
     package var nextWakeUp: Instant {
         let tick = tickSentAt == nil ? nextTick : .never
-        let leaderDeadline = context.situation.canAskLeader ? context.leaderAnswerDeadline : .never
+        let leaderDeadline = context.situation.canAskLeader ? context.leaderResponseDeadline : .never
         return min(credentials.nextWakeUp, tick, leaderDeadline)
     }
 
     /// Whether, after `leave`, the node has tried once to release the lease and has closed its calls.
     ///
     /// This may never become true, so the shell needs a timeout.
-    package var hasLeft: Bool { hasSaidGoodbye && credentials.isIdle }
+    package var hasLeft: Bool { hasTriedToLeave && credentials.isIdle }
 
     /// The store's time at `now`, or nil before the store's first reply.
     package func storeTime(at now: Instant) -> Instant? { context.storeTime(at: now) }
@@ -117,9 +117,9 @@ package struct Node: Sendable {
             called(id, interpret(outcome, of: id))
         case .probed(let id, let outcome):
             probed(id, interpret(outcome))
-        case .forwarded(let forward, let answer):
-            forwarded(forward, answer)
-        case .asked(let waiter, let request, let isForwarded):
+        case .forwarded(let forward, let response):
+            forwarded(forward, response)
+        case .refreshRequested(let waiter, let request, let isForwarded):
             credentials.ask(waiter, request, isForwarded: isForwarded, &context)
         case .configured(let apps, let changed):
             reconfigure(apps, changed: changed)
@@ -167,7 +167,7 @@ package struct Node: Sendable {
         situation.term = lease.isLeader(at: now) ? lease.epoch : nil
         situation.termStart = lease.termStart
         situation.holder = lease.holder?.incarnation
-        situation.canAskLeader = otherLeader != nil && now < context.leaderAnswerDeadline
+        situation.canAskLeader = otherLeader != nil && now < context.leaderResponseDeadline
         situation.leaderHasProvisional = otherLeader?.hasProvisional == true
         situation.isStoreReachable = storeHealth.isStoreReachable
         situation.isStoreUnavailable = storeHealth.isStoreUnavailable
@@ -219,14 +219,14 @@ package struct Node: Sendable {
 
     /// Adds what only this node knows to an error from WeChat.
     private func interpret(_ outcome: CallOutcome, of id: CredentialID) -> CallOutcome {
-        guard case .refused(var rejection) = outcome else { return outcome }
+        guard case .rejected(var rejection) = outcome else { return outcome }
         rejection.failure = rejection.failure.naming(state.me.name)
 
         // A reload during the call may have fixed the secret.
         if rejection.reaction == .stop, let start = credentials[id]?.activity.callStart, start < lastReload {
             rejection.reaction = .backOff
         }
-        return .refused(rejection)
+        return .rejected(rejection)
     }
 
     private func interpret(_ outcome: ProbeOutcome) -> ProbeOutcome {
@@ -237,7 +237,7 @@ package struct Node: Sendable {
     private mutating func called(_ id: CredentialID, _ outcome: CallOutcome) {
         noteContact(outcome.contact, for: id)
         // Resign before responding to the callers, so that their requests go to the new leader instead of failing.
-        if case .refused(let rejection) = outcome, rejection.reaction == .stop, !id.isTicket {
+        if case .rejected(let rejection) = outcome, rejection.reaction == .stop, !id.isTicket {
             handOverIfSecretsDiffer(for: id.app)
         }
         credentials.update(id, &context) { keeper, context in keeper.called(outcome, &context) }
@@ -258,8 +258,8 @@ package struct Node: Sendable {
         // Allow-lists are per app. Stop moving the lease once every node has tried.
         if contact == .addressRejected, credentials[id]?.isAddressRejectionKnown == true { return }
 
-        let isUnfit = lease.noteContact(contact, at: context.now)
-        if isUnfit, context.situation.isLeader, context.peers.contains(where: \.reachesWeChat) {
+        let isIneligible = lease.noteContact(contact, at: context.now)
+        if isIneligible, context.situation.isLeader, context.peers.contains(where: \.reachesWeChat) {
             resign(.cannotReachWeChat)
         }
     }
@@ -267,9 +267,9 @@ package struct Node: Sendable {
     /// Hands over for secrets that WeChat rejected earlier.
     ///
     /// The rejection may have happened before the other node got its new secret, or during a store outage.
-    private mutating func handOverIfAnySecretIsRefused() {
-        let refused = handover.otherSecrets.keys.filter { credentials[CredentialID($0)]?.retry.isStopped == true }
-        for app in refused.sorted() {
+    private mutating func handOverIfAnySecretIsRejected() {
+        let rejected = handover.otherSecrets.keys.filter { credentials[CredentialID($0)]?.retry.isStopped == true }
+        for app in rejected.sorted() {
             handOverIfSecretsDiffer(for: app)
         }
     }
@@ -278,7 +278,7 @@ package struct Node: Sendable {
         guard context.situation.isLeader, !context.situation.isStoreUnavailable else { return }
         let token = credentials[CredentialID(app)]?.current?.fingerprint
         if handover.shouldResign(over: app, token: token, peers: context.peers) {
-            resign(.secretRefused)
+            resign(.secretRejected)
         }
     }
 
@@ -290,15 +290,15 @@ package struct Node: Sendable {
 
     // MARK: Asking the last leader
 
-    private mutating func forwarded(_ forward: Forward, _ answer: RefreshResponse?) {
+    private mutating func forwarded(_ forward: Forward, _ response: RefreshResponse?) {
         guard let policy = credentials[forward.request.credentialID]?.policy else { return }
-        credentials.forwarded(forward, answer, &context)
+        credentials.forwarded(forward, response, &context)
 
         // Any node can respond to a lookup, and a follower to some reports of a classic token. Such a response does not
         // show that the node is fetching.
         let showsWhoFetches = forward.request.reason != .lookup && !policy.fetchRotates
         let isFromLeader = forward.node.incarnation == context.lastLeader?.incarnation
-        if showsWhoFetches, isFromLeader, answer?.isFinal == true {
+        if showsWhoFetches, isFromLeader, response?.isFinal == true {
             context.unansweredSince = nil
             updateSituation()
         }
@@ -308,7 +308,7 @@ package struct Node: Sendable {
     private mutating func retrySilentLeader() {
         guard let leader = context.otherLastLeader, !context.situation.canAskLeader else { return }
         guard context.now >= nextLeaderRetry else { return }
-        nextLeaderRetry = context.now + Schedule.answerWait
+        nextLeaderRetry = context.now + Schedule.responseWait
 
         guard let keeper = credentials.first(withDuty: .standIn, context) else { return }
         keeper.forward(RefreshRequest(credentialID: keeper.id, reason: .renewal), to: leader, &context)
@@ -356,7 +356,7 @@ package struct Node: Sendable {
             tickEnded(tick, result, isFromNewServer: isFromNewServer)
         case .release:
             tickSentAt = nil
-            hasSaidGoodbye = state.isDraining
+            hasTriedToLeave = state.isDraining
         case .begin, .store, .finish, .put:
             writeEnded(command, result)
         }
@@ -378,7 +378,7 @@ package struct Node: Sendable {
     private mutating func writeEnded(_ command: StoreCommand, _ result: Result<StoreReply, StoreError>) {
         guard let id = command.credentialID else { return }
         if case .failure(.rejected(let rejection)) = result {
-            storeHealth.writeWasRefused(rejection, &context)
+            storeHealth.writeWasRejected(rejection, &context)
         }
 
         // Read the record again, because the keeper has ignored the ticks that raced with its write.
@@ -401,7 +401,7 @@ package struct Node: Sendable {
         }
 
         tickSentAt = nil
-        hasSaidGoodbye = tick.isLeaving && !lease.needsRelease
+        hasTriedToLeave = tick.isLeaving && !lease.needsRelease
     }
 
     private mutating func tickFailed(_ tick: Tick, _ error: StoreError) {
@@ -440,7 +440,7 @@ package struct Node: Sendable {
             state.confirmedAt = sentAt
         }
         bringNextTickForward(isUpToDate: isUpToDate, lastSentAt: sentAt)
-        handOverIfAnySecretIsRefused()
+        handOverIfAnySecretIsRejected()
     }
 
     /// Queues the changed records for reading.

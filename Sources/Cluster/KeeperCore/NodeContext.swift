@@ -24,7 +24,7 @@ struct NodeContext {
     var unansweredSince: Instant?
     /// The number of callers waiting for a response, across all credentials.
     ///
-    /// `CredentialPool.ask` increments it for every caller, even one that is rejected, and `answer` decrements it.
+    /// `CredentialPool.ask` increments it for every caller, even one that is rejected, and `respond` decrements it.
     var waiterCount = 0
     /// The actions for the shell to perform after this event.
     var actions: [Action] = []
@@ -35,9 +35,9 @@ struct NodeContext {
     var otherLastLeader: Member? { lastLeader?.incarnation == incarnation ? nil : lastLeader }
 
     /// When this node stops waiting for the last leader's response and starts fetching by itself.
-    var leaderAnswerDeadline: Instant {
+    var leaderResponseDeadline: Instant {
         guard let unansweredSince else { return .never }
-        return unansweredSince + Schedule.answerWait
+        return unansweredSince + Schedule.responseWait
     }
 
     var callDeadline: Instant { now + schedule.callTimeout }
@@ -68,8 +68,8 @@ struct NodeContext {
         unansweredSince = unansweredSince ?? now
     }
 
-    mutating func answer(_ waiter: WaiterID, _ answer: RefreshResponse) {
+    mutating func respond(to waiter: WaiterID, with response: RefreshResponse) {
         waiterCount -= 1
-        actions.append(.answer(waiter, answer))
+        actions.append(.respond(waiter, response))
     }
 }

@@ -67,11 +67,11 @@ package struct Schedule: Equatable, Sendable {
     /// A heartbeat is a replay if its holder's `tickedAt` is older than this.
     static let maxStampAge = stampPeriod * 3
     /// A leader that resigned takes the lease back after this long if no other node has taken it.
-    static let abstention = Duration.seconds(3)
+    static let stepDownCooldown = Duration.seconds(3)
     /// A leader resigns after this many calls in a row that did not reach WeChat.
     static let failuresBeforeResigning = 3
     /// How long it then leaves the lease to other nodes.
-    static let unfitPeriod = Duration.seconds(120)
+    static let ineligiblePeriod = Duration.seconds(120)
 
     /// A node that has not ticked for this long counts as missing.
     static let missingAfter = Duration.seconds(5)
@@ -104,7 +104,7 @@ package struct Schedule: Equatable, Sendable {
     /// A caller that requests a refresh gets a response within this time.
     package static let maxRefreshWait = Duration.seconds(10)
     /// During a store outage, a node fetches by itself once the last leader has not responded for this long.
-    package static let answerWait = Duration.seconds(3)
+    package static let responseWait = Duration.seconds(3)
     /// The pause between requests to the last leader is at most the credential's remaining lifetime divided by this.
     static let requestsInTimeLeft = 4
     /// How often a node that stands in and cannot reach WeChat asks a peer.
@@ -116,7 +116,7 @@ package struct Schedule: Equatable, Sendable {
     /// The maximum number of distinct waiting requests per app.
     ///
     /// A follower forwards each of them.
-    static let maxQuestions = 64
+    static let maxRequestGroups = 64
     /// The maximum length of `Credential.earlier`.
     static let earlierTokens = 4
 
@@ -158,7 +158,7 @@ package struct Schedule: Equatable, Sendable {
     // MARK: Renewing
 
     /// WeChat's `expires_in` for a classic token.
-    static let classicLife = Duration.seconds(7200)
+    static let classicLifetime = Duration.seconds(7200)
     /// WeChat counts in whole seconds, so a change in a token's expiry that is smaller than this is ignored.
     static let expiryTolerance = Duration.milliseconds(1500)
     /// WeCom issues no new token until the old one expires, so the old one is served this much longer.
@@ -175,10 +175,10 @@ package struct Schedule: Equatable, Sendable {
         switch credential.tokenType.policy.renewal {
         case .atHalfLife:
             // Renew after 45 to 55 % of the lifetime.
-            return credential.expiresAt - credential.life.scaled(by: 0.55 - 0.1 * jitter)
+            return credential.expiresAt - credential.lifetime.scaled(by: 0.55 - 0.1 * jitter)
         case .inLastMinutes:
             // WeChat renews these only in their last five minutes, so we ask five seconds into that window.
-            let window = min(overlap, credential.life.scaled(by: 0.5))
+            let window = min(overlap, credential.lifetime.scaled(by: 0.5))
             return credential.expiresAt - window.scaled(by: 59.0 / 60)
         case .beforeTrustEnds:
             return credential.expiresAt - trust(in: credential)
@@ -189,19 +189,19 @@ package struct Schedule: Equatable, Sendable {
     func pollPause(for credential: Credential) -> Duration {
         let pause: Duration =
             switch credential.tokenType.policy.renewal {
-            case .atHalfLife, .inLastMinutes: min(min(overlap, credential.life).scaled(by: 1.0 / 15), .seconds(20))
-            case .beforeTrustEnds: min(credential.life.scaled(by: 1.0 / 24), .seconds(300))
+            case .atHalfLife, .inLastMinutes: min(min(overlap, credential.lifetime).scaled(by: 1.0 / 15), .seconds(20))
+            case .beforeTrustEnds: min(credential.lifetime.scaled(by: 1.0 / 24), .seconds(300))
             }
         return max(pause, Self.minPollPause)
     }
 
     /// How long to trust a credential whose age is unknown (10 minutes).
-    func trust(in credential: Credential) -> Duration { min(pollPause(for: credential) * 2, credential.life) }
+    func trust(in credential: Credential) -> Duration { min(pollPause(for: credential) * 2, credential.lifetime) }
 
     // MARK: Checking and repairing
 
     /// How long WeChat's verdict on a reported token is reused for further reports.
-    static let verdictLife = Duration.seconds(2)
+    static let verdictTTL = Duration.seconds(2)
     /// After this many probes in a row without a verdict, a token that has no other check counts as unwatched.
     static let failedProbesBeforeAlarm = 2
     /// The average time between routine checks of different apps.

@@ -22,7 +22,7 @@ struct Situation: Equatable {
     ///
     /// When this changes, waiting requests are forwarded to the new leader.
     var holder: Incarnation?
-    /// Whether another node led last and has not left a request unanswered for `Schedule.answerWait`.
+    /// Whether another node led last and has not left a request unanswered for `Schedule.responseWait`.
     var canAskLeader = false
     /// Whether the leader still serves a provisional credential, so that a record may be outdated.
     var leaderHasProvisional = false

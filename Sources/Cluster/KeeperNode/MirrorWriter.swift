@@ -113,7 +113,7 @@ final class MirrorWriter: Sendable {
         do {
             try await store.mirror(mirrors, before: .now + Self.timeout)
         } catch {
-            logger.log(.mirrorUnwritten(cause: error.message))
+            logger.log(.mirrorWriteFailed(cause: error.message))
             failed.withLock { $0.formUnion(batch) }
         }
     }

@@ -35,7 +35,7 @@ package final class NodeService: Sendable {
     private let clock = NodeClock()
     private let inbox = LoopInbox()
     private let alarms: NodeAlarms
-    private let facts: ProcessFacts
+    private let facts: ProcessDetails
     private let peers: PeerClient
     private let table: ReadTable
     private let reporter: Reporter
@@ -59,7 +59,7 @@ package final class NodeService: Sendable {
         self.registrar = registrar
         name = configuration.node.id
         schedule = configuration.schedule
-        facts = ProcessFacts(version: version)
+        facts = ProcessDetails(version: version)
 
         let node = Self.makeNode(configuration, fingerprints: fingerprints)
         let isSingleNode = configuration.cluster == nil
@@ -277,13 +277,13 @@ extension NodeService: NodeAPI {
 
     package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse {
         let start = clock.now
-        let answer = await inbox.refresh(request, isForwarded: isForwarded)
+        let response = await inbox.refresh(request, isForwarded: isForwarded)
 
         // A forwarded request is counted by the node that first received it.
         if !isForwarded {
             reporter.measurements.withLock { $0.countRefreshWait(clock.now - start) }
         }
-        return answer ?? .noLeader
+        return response ?? .noLeader
     }
 
     package func noteAddressRejection(_ failure: FetchFailure?, app: AppID) {

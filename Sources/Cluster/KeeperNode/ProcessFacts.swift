@@ -3,7 +3,7 @@ import KeeperCore
 import Synchronization
 
 /// The details of a node's process that the console shows: its version, its start time and its last reload.
-final class ProcessFacts: Sendable {
+final class ProcessDetails: Sendable {
     private let version: String
     private let startedAt = Instant.seconds(Date.now.timeIntervalSince1970)
     private let reloadedAt = Mutex<Instant?>(nil)

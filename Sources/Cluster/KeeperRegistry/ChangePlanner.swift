@@ -50,7 +50,7 @@ struct ChangePlanner {
         do {
             try settings.check(asClient: id, after: patch, in: directory)
         } catch {
-            throw .mistakes(error.problems)
+            throw .invalid(error.problems)
         }
 
         guard let previous else {
@@ -73,7 +73,7 @@ struct ChangePlanner {
 
         // Round up to a whole second, so that the grace period is never shortened.
         let end = grace == .zero ? Self.revoked : (unixMilliseconds + Int(grace.milliseconds) + 999) / 1000
-        let endings = workingKeys.map { ending(ofKey: $0.digest, at: end) }
+        let endings = workingKeys.map { expiryEntry(ofKey: $0.digest, at: end) }
         return Change(
             summary: .rotatedKey(ofClient: id, grace: grace),
             entries: endings + [definition(settings, keys: [issuedKey] + workingKeys)],
@@ -92,7 +92,7 @@ struct ChangePlanner {
         try requireAnotherAdmin(than: id)
 
         let digests = (previous?.keys ?? []).map(\.digest) + (fromFile?.keys ?? []).map(\.digest.hex)
-        var entries = digests.map { ending(ofKey: $0, at: Self.revoked) }
+        var entries = digests.map { expiryEntry(ofKey: $0, at: Self.revoked) }
         if previous != nil {
             entries.append(removal)
         }
@@ -123,7 +123,7 @@ struct ChangePlanner {
         do {
             try settings.check(asApp: id, after: patch, in: directory)
         } catch {
-            throw .mistakes(error.problems)
+            throw .invalid(error.problems)
         }
 
         guard let previous else {
@@ -192,7 +192,7 @@ struct ChangePlanner {
         RegistryEntry(.init(header: nextHeader(for: .item(request.item)), settings: settings, keys: keys))
     }
 
-    private func ending(ofKey digest: String, at end: Int) -> RegistryEntry {
+    private func expiryEntry(ofKey digest: String, at end: Int) -> RegistryEntry {
         let earliestEnd = min(end, registry.end(ofKey: digest) ?? .max)
         return RegistryEntry(.init(header: nextHeader(for: .key(digest: digest)), end: earliestEnd))
     }

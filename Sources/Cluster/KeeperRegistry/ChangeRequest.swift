@@ -74,7 +74,7 @@ package struct Change: Sendable {
 package enum ChangeRejection: Error, Sendable {
     /// Since the request arrived, its key has expired, been revoked or lost the `admin` permission.
     case authorRevoked
-    case mistakes([Problem])
+    case invalid([Problem])
     case notFound
     case definedInFile
     case preconditionFailed
@@ -85,7 +85,7 @@ package enum ChangeRejection: Error, Sendable {
     /// The limit of this many apps or clients has been reached.
     case full(Int)
 
-    case secretRefused(FetchFailure)
+    case secretRejected(FetchFailure)
     /// WeChat did not confirm whether the secret is correct.
     case secretUnchecked(FetchFailure)
 

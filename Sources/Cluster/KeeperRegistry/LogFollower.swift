@@ -127,8 +127,8 @@ struct LogFollower: Sendable {
         // Forget a change that could not be saved here and that Redis lost immediately.
         lacking = lacking.filter { registry.entries[$0] != nil }
 
-        let isBloated = recordCount > 2 * registry.entries.count + Self.maxSurplus
-        let needsRewrite = isBloated || hasPreviousSecretRecords
+        let needsCompaction = recordCount > 2 * registry.entries.count + Self.maxSurplus
+        let needsRewrite = needsCompaction || hasPreviousSecretRecords
         guard needsRewrite || !lacking.isEmpty else {
             lastSuccess = .now
             steadySince = steadySince ?? .now

@@ -71,14 +71,14 @@ package struct Registry: Sendable {
                 break
             }
         }
-        configuration.clients = configuration.clients.map(endingKeys)
+        configuration.clients = configuration.clients.map(applyingKeyExpiry)
         return Directory(configuration)
     }
 
     /// Applies the registry's expiry times to a client's keys.
     ///
     /// An expired or revoked key stays with its client, so that the gateway still recognizes it in a query.
-    private func endingKeys(of client: Client) -> Client {
+    private func applyingKeyExpiry(of client: Client) -> Client {
         var client = client
         for (index, key) in client.keys.enumerated() {
             if let end = end(ofKey: key.digest.hex) {

@@ -67,7 +67,7 @@ struct OperateController: Sendable {
         defer { extendLifetime(slot) }
         let start = node.now
 
-        switch try await unseatLeader(for: client) {
+        switch try await deposeLeader(for: client) {
         case .handedOver(let leader, let epoch, let gap):
             let took = node.now - start
             return Response(
@@ -99,13 +99,13 @@ struct OperateController: Sendable {
     ///
     /// If that node points to a third, leadership has just moved. The operator did not mean the new leader, so it
     /// stays.
-    private func unseatLeader(for client: Client) async throws(APIError) -> StepDownOutcome {
+    private func deposeLeader(for client: Client) async throws(APIError) -> StepDownOutcome {
         let outcome = await node.stepDown(for: client.id)
         guard case .notLeader(let leader?) = outcome else { return outcome }
         do {
             return try await node.askToStepDown(leader, for: client.id)
         } catch {
-            throw APIError(.badGateway, .stepDownUnanswered(cause: error))
+            throw APIError(.badGateway, .stepDownGotNoResponse(cause: error))
         }
     }
 }

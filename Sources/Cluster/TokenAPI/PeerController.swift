@@ -13,11 +13,11 @@ struct PeerController: Sendable {
     }
 
     /// `POST /internal/refresh`.
-    func answer(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let sealed = try await request.collectBody(maxBytes: PeerResponder.maxRequestBytes)
-        guard let answer = await responder.answer(sealed) else {
+    func handle(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
+        let encrypted = try await request.collectBody(maxBytes: PeerResponder.maxRequestBytes)
+        guard let response = await responder.respond(to: encrypted) else {
             throw APIError(.unauthorized, .notAPeer)
         }
-        return Response(answer, type: "application/octet-stream")
+        return Response(response, type: "application/octet-stream")
     }
 }

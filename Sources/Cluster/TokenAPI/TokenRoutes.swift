@@ -64,7 +64,7 @@ package enum TokenRoutes {
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
             Route(.post, "/operate/alarm-test", for: .client(.operate), use: operate.testAlarm),
 
-            Route(.post, PeerResponder.path, for: .peer, use: peers.answer),
+            Route(.post, PeerResponder.path, for: .peer, use: peers.handle),
         ]
     }
 }

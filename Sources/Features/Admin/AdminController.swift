@@ -86,7 +86,7 @@ package struct AdminController: Sendable {
         do {
             grace = try body.grace() ?? Self.defaultGrace
         } catch {
-            return Response(refusing: error.problems, in: request.language)
+            return Response(rejecting: error.problems, in: request.language)
         }
         return try await change(.rotateKey(ofClient: context.name, grace: grace), request, context)
     }
@@ -161,7 +161,7 @@ package struct AdminController: Sendable {
         do {
             receipt = try await node.make(change)
         } catch {
-            return Response(refusing: change, because: error, in: request.language)
+            return Response(rejecting: change, because: error, in: request.language)
         }
 
         let pending = receipt.pending.map(\.rawValue)

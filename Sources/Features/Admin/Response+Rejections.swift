@@ -10,7 +10,7 @@ import WeChatAPI
 
 /// The response to a rejected change: the usual error, plus the details that a form needs to display it.
 private struct RejectionDocument: Encodable {
-    struct Mistake: Encodable {
+    struct FieldError: Encodable {
         /// Such as `can[1]`.
         let key: String
         let message: String
@@ -18,7 +18,7 @@ private struct RejectionDocument: Encodable {
 
     let errcode: Int
     let errmsg: String
-    var problems: [Mistake]?
+    var problems: [FieldError]?
     /// True if `?force=true` would override the rejection.
     var canForce: Bool?
 }
@@ -27,7 +27,7 @@ extension Response {
     /// A 64 KB body can contain thousands of errors.
     private static let maxProblems = 100
 
-    init(refusing request: ChangeRequest, because rejection: ChangeRejection, in language: Language) {
+    init(rejecting request: ChangeRequest, because rejection: ChangeRejection, in language: Language) {
         func error(_ status: HTTPResponse.Status, _ message: Message, canForce: Bool? = nil) -> Response {
             let errcode = message.errcode ?? status.code
             let document = RejectionDocument(
@@ -42,11 +42,11 @@ extension Response {
         switch rejection {
         case .authorRevoked:
             self = error(.unauthorized, .keyUnknown)
-        case .mistakes(let problems):
-            self.init(refusing: problems, in: language)
-        case .secretRefused(let failure):
-            let mistake = (key: "secret", text: Message.newSecretRefused(cause: failure.message))
-            self.init(mistakes: [mistake], errcode: failure.errcode, in: language)
+        case .invalid(let problems):
+            self.init(rejecting: problems, in: language)
+        case .secretRejected(let failure):
+            let fieldError = (key: "secret", text: Message.newSecretRejected(cause: failure.message))
+            self.init(fieldErrors: [fieldError], errcode: failure.errcode, in: language)
         case .secretUnchecked(let failure):
             self = error(.badGateway, .secretUnchecked(cause: failure.message), canForce: true)
         case .notFound:
@@ -62,27 +62,27 @@ extension Response {
         case .full(let count):
             self = error(.conflict, .directoryFull(count: count))
         case .storeUnavailable(let cause):
-            self = error(.serviceUnavailable, .changeImpossible(cause: cause.message))
+            self = error(.serviceUnavailable, .changeFailed(cause: cause.message))
         case .diskUnavailable(let cause):
-            self = error(.serviceUnavailable, .changeImpossible(cause: cause.diskMessage))
+            self = error(.serviceUnavailable, .changeFailed(cause: cause.diskMessage))
         case .unconfirmed:
             self = error(.serviceUnavailable, .changeUnconfirmed)
         }
     }
 
-    init(refusing problems: [Problem], in language: Language) {
-        let mistakes = problems.prefix(Self.maxProblems).map { problem in
+    init(rejecting problems: [Problem], in language: Language) {
+        let fieldErrors = problems.prefix(Self.maxProblems).map { problem in
             (key: problem.keyPath, text: Localized(en: "\(problem.explanation)", zh: "\(problem.explanation)"))
         }
-        self.init(mistakes: mistakes, errcode: nil, in: language)
+        self.init(fieldErrors: fieldErrors, errcode: nil, in: language)
     }
 
-    private init(mistakes: [(key: String, text: Localized)], errcode: Int?, in language: Language) {
-        let lines = mistakes.map { Localized(en: "\($0.key): \($0.text)", zh: "\($0.key)：\($0.text)") }
+    private init(fieldErrors: [(key: String, text: Localized)], errcode: Int?, in language: Language) {
+        let lines = fieldErrors.map { Localized(en: "\($0.key): \($0.text)", zh: "\($0.key)：\($0.text)") }
         let document = RejectionDocument(
             errcode: errcode ?? HTTPResponse.Status.badRequest.code,
-            errmsg: Message.changeHasMistakes(lines).sentence(in: language),
-            problems: mistakes.map { RejectionDocument.Mistake(key: $0.key, message: $0.text.text(in: language)) }
+            errmsg: Message.changeInvalid(lines).sentence(in: language),
+            problems: fieldErrors.map { RejectionDocument.FieldError(key: $0.key, message: $0.text.text(in: language)) }
         )
         self.init(json: document, status: .badRequest)
     }
@@ -93,7 +93,7 @@ extension ChangeRequest {
         switch precondition {
         case .isNew: .alreadyExists(item)
         case .exists: .noSuchItem(like: item)
-        case .hasVersion, nil: .changedMeanwhile
+        case .hasVersion, nil: .versionConflict
         }
     }
 }

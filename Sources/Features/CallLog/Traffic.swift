@@ -62,8 +62,8 @@ package final class Traffic: Sendable {
                 isWeCom: { directory.value.app(id: $0.rawValue)?.tokenType == .wecom }
             )
             board.set(alarms, from: "calls")
-            await callReader.forgetIfUnused()
-            await usageReader.forgetWhatIsStale()
+            await callReader.evictIfUnused()
+            await usageReader.evictStale()
         }
         await writer.flush()
         await background

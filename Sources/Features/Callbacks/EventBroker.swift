@@ -212,8 +212,8 @@ package final class EventBroker: Sendable {
         }
     }
 
-    func noteGenuinePush(for app: AppID) {
-        rejections.withLock { $0.noteGenuinePush(for: app) }
+    func noteVerifiedPush(for app: AppID) {
+        rejections.withLock { $0.noteVerifiedPush(for: app) }
     }
 
     func noteRejection(_ rejection: CallbackRejection, of app: AppID) {

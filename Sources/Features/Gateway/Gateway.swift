@@ -86,7 +86,7 @@ package final class Gateway: Sendable {
         let path = WeChatPath(request.uri.path)
         var response: Response?
         var failure: APIError?
-        var isRefused = false
+        var isRejected = false
         do {
             response = try await dispatch(request, to: path, query: query, from: requester)
         } catch {
@@ -95,8 +95,8 @@ package final class Gateway: Sendable {
             // the 504, or an SDK might send the call again.
             let revocation = mayHaveBeenDone ? nil : requester.revocation
             let cause = revocation ?? error
-            log.note(cause, from: requester.address, isThrottled: !deservesOwnLine(cause, requester.directory))
-            isRefused = cause.status.kind == .clientError
+            log.note(cause, from: requester.address, isThrottled: !shouldLog(cause, requester.directory))
+            isRejected = cause.status.kind == .clientError
             failure = mayHaveBeenDone ? cause : cause.inWeChatStyle
             response = failure.map { Response($0, to: request) }
         }
@@ -111,7 +111,7 @@ package final class Gateway: Sendable {
             failure: failure,
             took: took
         ) {
-            let isLogged = !isRefused || rejectionDeservesEntry(ofClient: call.client, requester.directory)
+            let isLogged = !isRejected || shouldRecordRejection(ofClient: call.client, requester.directory)
             recorder.noteCall(call, isLogged: isLogged)
         }
         return response
@@ -143,7 +143,7 @@ package final class Gateway: Sendable {
             throw .weChat(40_066, message)
         }
 
-        switch path.treatment {
+        switch path.handling {
         case .token, .tokenIfNamed:
             if reservedPrefixes.contains(where: path.hasPrefix) { return nil }
             guard let caller = try callers.caller(of: request, to: path, query: query, from: requester) else {
@@ -154,7 +154,7 @@ package final class Gateway: Sendable {
             return try await logins.forward(request, to: path, query: query, from: requester)
         case .keyless(let permission, let server):
             return try await keylessCalls.forward(request, to: path, at: server, needing: permission, from: requester)
-        case .refused(let reason):
+        case .rejected(let reason):
             // No key would help, so the response is the same with or without one.
             let client = (try? callers.caller(of: request, to: path, query: query, from: requester))?.client.id
             throw APIError(.forbidden, reason.message(path: path.pattern ?? "", client: client), client: client)
@@ -162,7 +162,7 @@ package final class Gateway: Sendable {
     }
 
     /// Whether to log a forbidden call individually, which we do until its client exceeds a rate limit.
-    private func deservesOwnLine(_ failure: APIError, _ directory: Directory) -> Bool {
+    private func shouldLog(_ failure: APIError, _ directory: Directory) -> Bool {
         guard failure.status == .forbidden, let id = failure.client, let client = directory.client(id: id) else {
             return false
         }
@@ -172,7 +172,7 @@ package final class Gateway: Sendable {
     /// Whether a rejected call gets an entry in the call log.
     ///
     /// Rejections cost the caller nothing, so one client in a loop could push all other failures out of the log.
-    private func rejectionDeservesEntry(ofClient id: String, _ directory: Directory) -> Bool {
+    private func shouldRecordRejection(ofClient id: String, _ directory: Directory) -> Bool {
         guard let client = directory.client(id: id) else { return true }
         return limiter.tryToAdmit(client, .recordedRejections) == .admitted
     }

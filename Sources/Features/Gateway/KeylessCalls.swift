@@ -61,8 +61,8 @@ struct KeylessCalls: Sendable {
         requester.attribution.note { $0.client = "" }
         let slot = try requester.beginCall(in: slots, as: address.description)
         let upload = isForm ? Upload() : Upload(of: request, on: requester.connection, copyingTo: nil)
-        let answer = try await upstream.send(call, upload, token: nil)
-        return Response(relaying: answer, on: requester.connection, holding: slot)
+        let upstreamResponse = try await upstream.send(call, upload, token: nil)
+        return Response(relaying: upstreamResponse, on: requester.connection, holding: slot)
     }
 
     private func fields(inBodyOf request: Request) async throws(APIError) -> [QueryField] {

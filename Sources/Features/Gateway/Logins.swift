@@ -35,8 +35,8 @@ struct Logins: Sendable {
         let slot = try requester.beginCall(in: slots, as: client.id)
         defer { extendLifetime(slot) }
         let call = Call(getting: path, query: fields, as: .login(app, client: client), from: requester)
-        let answer = try await upstream.send(call, Upload(), token: nil)
-        return response(from: answer.start, hiding: app.secret, to: request, from: requester)
+        let upstreamResponse = try await upstream.send(call, Upload(), token: nil)
+        return response(from: upstreamResponse.start, hiding: app.secret, to: request, from: requester)
     }
 
     /// Authenticates the client and checks that it may log users in to the app.
@@ -93,17 +93,17 @@ struct Logins: Sendable {
     /// Error pages and redirects are never relayed, because they may quote our URL, which contains the AppSecret,
     /// anywhere and in any encoding.
     private func response(
-        from answer: CurlResponse,
+        from upstreamResponse: CurlResponse,
         hiding secret: Secret,
         to request: Request,
         from requester: Requester
     ) -> Response {
         let mask = SecretMask(secret)
-        let body = mask.applied(to: answer.body)
-        let members = answer.status == 200 && answer.isComplete ? JSON.fields(body) : nil
+        let body = mask.applied(to: upstreamResponse.body)
+        let members = upstreamResponse.status == 200 && upstreamResponse.isComplete ? JSON.fields(body) : nil
         guard let members, !members.contains(where: { mask.findsEscapedQuotation(in: $0.value) }) else {
             // A thrown failure would become errcode -1, and the SDK would retry with a code that is already used.
-            let failure = APIError(.badGateway, .loginAnswerUnexpected(status: answer.status))
+            let failure = APIError(.badGateway, .loginResponseUnexpected(status: upstreamResponse.status))
             requester.attribution.note { facts in
                 facts.errcode = failure.status.code
                 facts.error = failure.message
@@ -111,7 +111,7 @@ struct Logins: Sendable {
             return Response(failure, to: request)
         }
 
-        let type = (answer.header("content-type") ?? "application/json").printable()
+        let type = (upstreamResponse.header("content-type") ?? "application/json").printable()
         var response = Response(body, type: String(utf8: mask.applied(to: Array(type.utf8))))
         response.headers[.contentSecurityPolicy] = "sandbox"
         return response

@@ -35,8 +35,8 @@ struct TokenCalls: Sendable {
                 log.warn(warning)
             }
         }
-        let answer = try await send(call, upload, for: app, client: caller.client, from: requester)
-        return Response(relaying: answer, on: requester.connection, holding: slot)
+        let response = try await send(call, upload, for: app, client: caller.client, from: requester)
+        return Response(relaying: response, on: requester.connection, holding: slot)
     }
 
     /// Sends the call, and retries it once if WeChat rejects the token and a different token is available.
@@ -48,7 +48,7 @@ struct TokenCalls: Sendable {
         for app: App,
         client: Client,
         from requester: Requester
-    ) async throws(APIError) -> Upstream.Answer {
+    ) async throws(APIError) -> Upstream.PartialResponse {
         let credential: Credential
         do {
             credential = try await currentCredential(of: app)
@@ -59,7 +59,7 @@ struct TokenCalls: Sendable {
         }
 
         let first = try await upstream.send(call, upload, token: credential.token)
-        guard first.reply?.refusesToken == true else { return first }
+        guard first.reply?.rejectsToken == true else { return first }
         guard let token = await tokens.replacement(for: credential, of: app, client: client, from: requester) else {
             return first
         }
@@ -99,8 +99,8 @@ struct TokenCalls: Sendable {
         guard client.mayCall(path: path.text) else {
             throw client.rejection(.pathNotAllowed(client: client.id, path: path.recorded(knownTo: directory)))
         }
-        if case .tokenIfNamed = path.treatment, !client.calls.contains(path.text) {
-            throw client.rejection(.pathNotNamed(client: client.id, path: path.recorded(knownTo: directory)))
+        if case .tokenIfNamed = path.handling, !client.calls.contains(path.text) {
+            throw client.rejection(.pathNotListed(client: client.id, path: path.recorded(knownTo: directory)))
         }
 
         // Reject duplicates and other spellings of our parameters, because WeChat might read one instead of our token.

@@ -22,11 +22,11 @@ extension Tokens {
     }
 
     /// Reports that WeChat has rejected a token, and returns another if there is one afterwards.
-    func replacement(for refused: Credential, of app: App, client: Client, from requester: Requester) async -> Token? {
-        if let token = token(of: app, otherThan: refused.token) { return token }
+    func replacement(for rejected: Credential, of app: App, client: Client, from requester: Requester) async -> Token? {
+        if let token = token(of: app, otherThan: rejected.token) { return token }
         // Not counted against `limits.reports`: the refusal is WeChat's, and the leader asks once for all.
-        _ = try? await refresh(app, because: .report(refused.fingerprint), for: client, from: requester)
-        return token(of: app, otherThan: refused.token)
+        _ = try? await refresh(app, because: .report(rejected.fingerprint), for: client, from: requester)
+        return token(of: app, otherThan: rejected.token)
     }
 
     /// Raises the alarm that WeChat rejects this node's address for the app, or clears it with nil.
@@ -34,8 +34,8 @@ extension Tokens {
         node.noteAddressRejection(failure, app: app)
     }
 
-    private func token(of app: App, otherThan refused: Token) -> Token? {
-        guard let token = try? reading(of: app).credential.token, token != refused else { return nil }
+    private func token(of app: App, otherThan rejected: Token) -> Token? {
+        guard let token = try? reading(of: app).credential.token, token != rejected else { return nil }
         return token
     }
 }

@@ -3,7 +3,7 @@ import KeeperCore
 /// The settings, credentials and faults of one world, as drawn from its seed.
 struct Scenario {
     private struct Lifetimes {
-        var life: Double
+        var lifetime: Double
         var overlap: Int
     }
 
@@ -11,10 +11,10 @@ struct Scenario {
     ///
     /// With the last entry, no token is due for renewal during the run.
     private static let lifetimes = [
-        Lifetimes(life: 8, overlap: 4),
-        Lifetimes(life: 8, overlap: 4),
-        Lifetimes(life: 30, overlap: 10),
-        Lifetimes(life: 7200, overlap: 20),
+        Lifetimes(lifetime: 8, overlap: 4),
+        Lifetimes(lifetime: 8, overlap: 4),
+        Lifetimes(lifetime: 30, overlap: 10),
+        Lifetimes(lifetime: 7200, overlap: 20),
     ]
 
     /// The credentials that a world has in addition to one classic token.
@@ -22,7 +22,7 @@ struct Scenario {
     private static let companionsInOutages: [[CredentialSpec]] = [[.stable], [.wecom], [.stable, .stableTicket]]
 
     /// The lifetime of WeChat's tokens, in seconds.
-    let life: Double
+    let lifetime: Double
     /// One for each node.
     let schedules: [Schedule]
     let credentials: [CredentialSpec]
@@ -41,8 +41,8 @@ struct Scenario {
         let hasUnequalSettings = hasMemory && random.flipCoin()
 
         let lifetimes = random.pick(Self.lifetimes)
-        life = lifetimes.life
-        isQuiet = hasMemory && lifetimes.life == 7200 && random.flipCoin()
+        lifetime = lifetimes.lifetime
+        isQuiet = hasMemory && lifetimes.lifetime == 7200 && random.flipCoin()
 
         schedules = (0..<3).map { _ in
             var schedule = Schedule(
@@ -56,7 +56,7 @@ struct Scenario {
         }
 
         let companions = random.pick(kind == .outage ? Self.companionsInOutages : Self.companions)
-        let isLongEnoughForTickets = lifetimes.life > 8
+        let isLongEnoughForTickets = lifetimes.lifetime > 8
         credentials = [.classic] + companions.filter { isLongEnoughForTickets || !$0.id.isTicket }
 
         let excluded = isQuiet ? spared + WorldFault.tokenLoss : spared

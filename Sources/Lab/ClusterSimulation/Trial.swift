@@ -46,7 +46,7 @@ package struct Trial: Sendable {
             seed: random.next(),
             credentials: scenario.credentials,
             schedules: scenario.schedules,
-            life: scenario.life
+            lifetime: scenario.lifetime
         )
         defer { world.end() }
 
@@ -86,7 +86,7 @@ package struct Trial: Sendable {
 
     private func startTracing(_ world: World, _ scenario: Scenario, to trace: @escaping (String) -> Void) {
         let windows = scenario.schedules.map(\.callWindow.inSeconds)
-        trace("tokens live \(scenario.life) s and overlap \(world.weChat.overlap) s; W is \(windows)")
+        trace("tokens live \(scenario.lifetime) s and overlap \(world.weChat.overlap) s; W is \(windows)")
         world.observer = { node, action in
             if let summary = action.summary {
                 trace("\(world.now) \(node.name) \(summary)")

@@ -22,7 +22,7 @@ package final class World {
         var noRotation = false
     }
 
-    private struct Appointment {
+    private struct ScheduledEvent {
         var time: Double
         var happen: () -> Void
     }
@@ -47,12 +47,12 @@ package final class World {
     var onRotatingCall: (() -> Void)?
 
     /// The scheduled events, with the next one last.
-    private var agenda: [Appointment] = []
+    private var eventQueue: [ScheduledEvent] = []
 
-    /// Starts one node per schedule (at most five), where `life` is the lifetime of WeChat's tokens.
-    init(seed: UInt64, credentials: [CredentialSpec], schedules: [Schedule], life: Double) {
+    /// Starts one node per schedule (at most five), where `lifetime` is the lifetime of WeChat's tokens.
+    init(seed: UInt64, credentials: [CredentialSpec], schedules: [Schedule], lifetime: Double) {
         random = SplitMix64(seed: seed)
-        weChat = WeChatModel(life: life, overlap: schedules[0].overlap.inSeconds)
+        weChat = WeChatModel(lifetime: lifetime, overlap: schedules[0].overlap.inSeconds)
         redis.omitsRule5 = schedules[0].omittedRule == .storeUnderOpenCall
 
         nodes = zip(["a", "b", "c", "d", "e"], schedules).map { name, schedule in
@@ -73,7 +73,7 @@ package final class World {
 
     /// Drops the scheduled events, to break their reference cycles with the world.
     func end() {
-        agenda = []
+        eventQueue = []
         observer = nil
     }
 
@@ -82,17 +82,17 @@ package final class World {
     /// Schedules an event, which runs after any events already scheduled for the same time.
     func after(_ delay: Double, _ happen: @escaping () -> Void) {
         let time = now + max(delay, 0)
-        let nextLater = agenda.lastIndex { $0.time > time }
+        let nextLater = eventQueue.lastIndex { $0.time > time }
         let position = nextLater.map { $0 + 1 } ?? 0
-        agenda.insert(Appointment(time: time, happen: happen), at: position)
+        eventQueue.insert(ScheduledEvent(time: time, happen: happen), at: position)
     }
 
     /// Advances time, stopping at the first violation.
     func run(for duration: Double) {
         let end = now + duration
-        while violation == nil, let time = agenda.last?.time, time <= end {
+        while violation == nil, let time = eventQueue.last?.time, time <= end {
             now = time
-            agenda.removeLast().happen()
+            eventQueue.removeLast().happen()
         }
         now = end
     }

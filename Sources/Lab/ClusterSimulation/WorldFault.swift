@@ -12,14 +12,14 @@ enum WorldFault: CaseIterable {
     // Redis loses data.
     case wipe, rollBack, deleteLease, deleteRecord, garbleRecord, failOver
     // WeChat or a third party interferes.
-    case revoke, foreignFetch, forgeDoubt, jumpRedisClock, refuseProbes, weChatBusy, weChatUnreachable
+    case revoke, foreignFetch, forgeDoubt, jumpRedisClock, rejectProbes, weChatBusy, weChatUnreachable
 
     /// Faults that make a node lose its state.
     static let restarts: [WorldFault] = [.kill, .killAndRelease, .terminate, .reload]
     /// Faults that make Redis lose data.
     static let dataLoss: [WorldFault] = [.wipe, .rollBack, .deleteLease, .deleteRecord, .garbleRecord, .failOver]
     /// Faults that justify a rotation.
-    static let tokenLoss: [WorldFault] = [.revoke, .foreignFetch, .forgeDoubt, .jumpRedisClock, .refuseProbes]
+    static let tokenLoss: [WorldFault] = [.revoke, .foreignFetch, .forgeDoubt, .jumpRedisClock, .rejectProbes]
 
     /// Whether this fault can leave a record without WeChat's newest token and without any mark.
     var hidesRotations: Bool {
@@ -43,7 +43,7 @@ extension World {
         case .cutOff: node.cutOffUntil = now + between(1, 12)
         case .cutFromRedis: node.cutFromRedisUntil = now + between(1, 20)
         case .cutFromPeers: node.cutFromPeersUntil = now + between(1, 20)
-        case .loseReplies: node.deafUntil = now + between(1, 8)
+        case .loseReplies: node.dropsRepliesUntil = now + between(1, 8)
         case .stepDown: node.deliver(.stepDown)
         case .reload: removeAndRestore(id, on: node)
 
@@ -67,15 +67,15 @@ extension World {
 
         case .revoke: weChat.revoke(CredentialID(id.app))
         case .foreignFetch: _ = weChat.fetch(CredentialID(id.app), .classic, at: now)
-        case .refuseProbes:
-            weChat.refusesProbes = true
-            after(between(1, 12)) { self.weChat.refusesProbes = false }
+        case .rejectProbes:
+            weChat.rejectsProbes = true
+            after(between(1, 12)) { self.weChat.rejectsProbes = false }
         case .weChatBusy:
             weChat.rejection = Rejection(errcode: -1, .backOff)
             after(between(1, 8)) { self.weChat.rejection = nil }
         case .weChatUnreachable:
-            node.obstacle = .timeout
-            after(between(1, 12)) { node.obstacle = nil }
+            node.unavailability = .timeout
+            after(between(1, 12)) { node.unavailability = nil }
         }
     }
 

@@ -11,7 +11,7 @@ package struct SimulatedCall: Sendable {
         /// It was an ordinary API call or a login, and succeeded.
         case accepted
         /// It got an errcode.
-        case refused
+        case rejected
         case ticketIssued = "ticket-issued"
         case ticketRepeated = "ticket-repeated"
     }

@@ -7,7 +7,7 @@ package struct SimulatedFault: Sendable {
         /// No response until the caller disconnects, and the call has no effect.
         case hang
         /// No response until the caller disconnects, although the call takes effect.
-        case lostAnswer
+        case lostResponse
         /// A TCP reset before the call takes effect.
         case resetBefore
         /// A TCP reset after the call has taken effect.
@@ -30,7 +30,7 @@ package struct SimulatedFault: Sendable {
         fileprivate var takesEffect: Bool {
             switch self {
             case .hang, .resetBefore, .error, .status: false
-            case .delay, .lostAnswer, .resetAfter, .truncated, .huge, .drip, .body, .expiresIn: true
+            case .delay, .lostResponse, .resetAfter, .truncated, .huge, .drip, .body, .expiresIn: true
             }
         }
     }

@@ -115,7 +115,7 @@ struct DrillCommand: AsyncParsableCommand {
             options.readsPerSecond = StormDrill.defaultReadsPerSecond
         }
         options.followerProgram = followerProgram
-        options.isPatient = longTimeouts
+        options.hasLongTimeouts = longTimeouts
         return options
     }
 

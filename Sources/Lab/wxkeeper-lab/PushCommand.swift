@@ -33,14 +33,14 @@ struct PushCommand: AsyncParsableCommand {
         guard let token = environment["CALLBACK_TOKEN"] else { throw ValidationError("CALLBACK_TOKEN is not set") }
         let appid = String(url.split(separator: "/").last ?? "")
         let keys = SimulatedKeys(token: token, aesKey: environment["CALLBACK_AES_KEY"], receiver: corpid ?? appid)
-        let manner = SimulatedPusher.Manner {
+        let options = SimulatedPusher.Options {
             $0.isWeCom = corpid != nil
             $0.overlaps = overlap
             $0.flaw = flaw
         }
 
         let message = SimulatedPusher.text(text, at: Int(Date.now.timeIntervalSince1970))
-        switch try await SimulatedPusher(url: url, keys: keys).push(message, manner) {
+        switch try await SimulatedPusher(url: url, keys: keys).push(message, options) {
         case .success: print("success")
         case .reply(let reply): print(reply)
         case .unusableReply: throw LabError("cannot decrypt the reply")

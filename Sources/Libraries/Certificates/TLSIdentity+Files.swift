@@ -3,7 +3,7 @@ import FoundationEssentials
 extension TLSIdentity {
     /// Reads both files, for callers that do not need to explain errors to an operator.
     ///
-    /// - Throws: A `CocoaError` if a file cannot be read or holds no usable key, and otherwise a `Mistake`.
+    /// - Throws: A `CocoaError` if a file cannot be read or holds no usable key, and otherwise a `ValidationError`.
     package init(reading files: Files) throws {
         let chainText = try String(contentsOfFile: files.certificate, encoding: .utf8)
         let keyText = try String(contentsOfFile: files.key, encoding: .utf8)

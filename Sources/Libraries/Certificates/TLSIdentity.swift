@@ -3,7 +3,7 @@ package import NIOSSL
 /// What one side presents in a handshake: a certificate, its chain and its key, validated to work together.
 package struct TLSIdentity: Hashable, Sendable {
     /// Why a chain and a key cannot be used.
-    package enum Mistake: Error {
+    package enum ValidationError: Error {
         /// The key does not belong to the first certificate of the chain.
         case keyOfAnotherCertificate
         /// A certificate has an RSA key of less than 2048 bits, or is signed with SHA-1 or MD5.
@@ -38,7 +38,7 @@ package struct TLSIdentity: Hashable, Sendable {
     package var expiry: Int { chain.map(\.expiry).reduce(.max, min) }
 
     /// Checks that `key` belongs to the first certificate of `chain`, and that no certificate is weak.
-    package init(chain: [X509Certificate], key: PrivateKey, files: Files) throws(Mistake) {
+    package init(chain: [X509Certificate], key: PrivateKey, files: Files) throws(ValidationError) {
         guard !chain.isEmpty else { throw .unsupportedCertificate }
         self.chain = chain
         self.key = key

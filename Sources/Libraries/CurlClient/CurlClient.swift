@@ -122,13 +122,13 @@ package actor CurlClient {
 
         // After half the time, fall back to the previous answer. If there is none, wait for the other half too.
         let halfTime = request.connectTimeout / 2
-        var answer = (try? await lookUp(host, within: min(halfTime, deadline - .now))) ?? []
-        if answer.isEmpty {
-            answer = try await lookUp(host, within: min(halfTime, deadline - .now))
+        var response = (try? await lookUp(host, within: min(halfTime, deadline - .now))) ?? []
+        if response.isEmpty {
+            response = try await lookUp(host, within: min(halfTime, deadline - .now))
         }
 
         // libcurl does not accept an IPv6 address with a zone.
-        let addresses = answer.filter { IPAddress($0) != nil }
+        let addresses = response.filter { IPAddress($0) != nil }
         if usesKeepAlive {
             knownHosts[host] = KnownHost(addresses: addresses, expiry: .now + Self.addressLifetime)
         }

@@ -27,7 +27,7 @@ package indirect enum RedisError: Error, Equatable, Sendable {
     case connectionRefused
     case closed
     /// The server did not accept the connection in time, or left a command unanswered for too long.
-    case noAnswer
+    case noResponse
     /// The data received was not RESP, exceeded our limits, or was not a reply to any of our commands.
     case protocolViolation
     case tls(TLSFailure)
@@ -39,6 +39,6 @@ package indirect enum RedisError: Error, Equatable, Sendable {
     /// The cause is the error of the last sentinel to fail.
     case noSentinel(cause: RedisError)
     /// The last sentinel that failed replied with an error, which usually means wrong credentials or a wrong port.
-    case sentinelsRefuse
+    case rejectedBySentinels
     case unknownMaster(name: String)
 }

@@ -1,7 +1,7 @@
 /// Asks the sentinels where the master is.
 @RedisActor final class Sentinels {
     /// What one sentinel says.
-    private struct Answer: Equatable {
+    private struct Vote: Equatable {
         var master: RedisEndpoint
         /// The `config-epoch`, which counts failovers.
         ///
@@ -10,7 +10,7 @@
     }
 
     private struct Poll {
-        var answers: [Answer] = []
+        var votes: [Vote] = []
         var lastError = RedisError.timedOut
     }
 
@@ -22,7 +22,7 @@
     private let server: RedisEndpoint
     private let links: [RedisLink]
     /// The answer that we follow.
-    private var accepted: Answer?
+    private var accepted: Vote?
     /// Since when no sentinel has confirmed the accepted answer, or nil while one does.
     private var disputedSince: ContinuousClock.Instant?
 
@@ -44,13 +44,13 @@
     /// a lower epoch does win once no sentinel has confirmed ours for `catchUpTime`.
     func master() async throws(RedisError) -> RedisEndpoint {
         let poll = await pollMajority()
-        guard let latest = poll.answers.max(by: { $0.epoch < $1.epoch }) else {
-            if case .errorReply = poll.lastError { throw .sentinelsRefuse }
+        guard let latest = poll.votes.max(by: { $0.epoch < $1.epoch }) else {
+            if case .errorReply = poll.lastError { throw .rejectedBySentinels }
             throw .noSentinel(cause: poll.lastError)
         }
 
         if let accepted, latest.epoch <= accepted.epoch {
-            if poll.answers.contains(accepted) {
+            if poll.votes.contains(accepted) {
                 disputedSince = nil
                 return accepted.master
             }
@@ -74,7 +74,7 @@
     /// Asks all sentinels, and returns as soon as a majority has responded or all have finished.
     private func pollMajority() async -> Poll {
         // A task group would wait for an unresponsive sentinel. These tasks end by themselves, as each step times out.
-        let (results, continuation) = AsyncStream.makeStream(of: Result<Answer, RedisError>.self)
+        let (results, continuation) = AsyncStream.makeStream(of: Result<Vote, RedisError>.self)
         for link in links {
             Task {
                 do throws(RedisError) {
@@ -88,15 +88,15 @@
         var poll = Poll()
         for await result in results.prefix(links.count) {
             switch result {
-            case .success(let answer): poll.answers.append(answer)
+            case .success(let vote): poll.votes.append(vote)
             case .failure(let error): poll.lastError = error
             }
-            if poll.answers.count > links.count / 2 { break }
+            if poll.votes.count > links.count / 2 { break }
         }
         return poll
     }
 
-    private func ask(_ link: RedisLink) async throws(RedisError) -> Answer {
+    private func ask(_ link: RedisLink) async throws(RedisError) -> Vote {
         // The first reply has an address too, but late in a failover only the second names the new master.
         let commands = [
             ["SENTINEL", "MASTER", masterName],
@@ -107,7 +107,7 @@
 
         let master = try endpoint(fromAddress: replies[1].get())
         let epoch = try Self.epoch(fromState: replies[0].get())
-        return Answer(master: master, epoch: epoch)
+        return Vote(master: master, epoch: epoch)
     }
 
     /// Parses a host and a port.

@@ -4,7 +4,7 @@ import Localization
 package import Logging
 import Threads
 
-/// Checks a node's alarms every two seconds, logs new ones, and posts those that the `AlarmBook` selects.
+/// Checks a node's alarms every two seconds, logs new ones, and posts those that the `AlarmTracker` selects.
 ///
 /// It polls because most alarms mean that something has not happened, and there is no event for that.
 package struct AlarmMonitor: Sendable {
@@ -43,7 +43,7 @@ package struct AlarmMonitor: Sendable {
 
     /// Runs until `observe` returns nil or the task is cancelled.
     package func run(now: () -> Instant, observe: () -> Observation?) async {
-        var book = AlarmBook()
+        var tracker = AlarmTracker()
         var loggedSubjects: Set<Alarm.Subject> = []
 
         while await Task.pause(for: Self.period), let observation = observe() {
@@ -53,7 +53,7 @@ package struct AlarmMonitor: Sendable {
             }
             loggedSubjects = Set(loggable.map(\.subject))
 
-            await postDueAlarms(of: observation, book: &book, now: now)
+            await postDueAlarms(of: observation, tracker: &tracker, now: now)
         }
     }
 
@@ -64,18 +64,18 @@ package struct AlarmMonitor: Sendable {
         await sender?.send(.test)
     }
 
-    private func postDueAlarms(of observation: Observation, book: inout AlarmBook, now: () -> Instant) async {
+    private func postDueAlarms(of observation: Observation, tracker: inout AlarmTracker, now: () -> Instant) async {
         guard let sender else { return }
-        let due = book.due(observation.alarms, unowned: observation.unowned, at: now())
+        let due = tracker.due(observation.alarms, unowned: observation.unowned, at: now())
         guard !due.isEmpty else { return }
 
         // Reports that do not fit remain due, and are sent in a later message.
         let batch = sender.webhook.formatter.batch(from: due)
         let delivery = await sender.send(batch)
         if delivery.isDelivered {
-            book.noteSent(batch.reports, at: now())
+            tracker.noteSent(batch.reports, at: now())
         } else {
-            book.noteFailed(batch.reports, at: now())
+            tracker.noteFailed(batch.reports, at: now())
         }
     }
 }

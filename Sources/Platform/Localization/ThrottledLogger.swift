@@ -8,7 +8,7 @@ package final class ThrottledLogger: Sendable {
         let subject: String?
     }
 
-    private struct Silence {
+    private struct Suppression {
         let end: ContinuousClock.Instant
         var suppressedCount = 0
     }
@@ -16,7 +16,7 @@ package final class ThrottledLogger: Sendable {
     private static let silenceLength = Duration.seconds(60)
 
     private let logger: Logger
-    private let silences = Mutex<[Topic: Silence]>([:])
+    private let silences = Mutex<[Topic: Suppression]>([:])
 
     package init(_ logger: Logger) {
         self.logger = logger
@@ -43,7 +43,7 @@ package final class ThrottledLogger: Sendable {
                 silences[topic]?.suppressedCount += 1
                 return nil
             }
-            let last = silences.updateValue(Silence(end: now + Self.silenceLength), forKey: topic)
+            let last = silences.updateValue(Suppression(end: now + Self.silenceLength), forKey: topic)
             return last?.suppressedCount ?? 0
         }
     }

@@ -6,7 +6,7 @@ extension CurlError {
     package var fetchFailure: FetchFailure {
         let detail = Excerpt(description)
         if wasSent {
-            return FetchFailure(.noAnswer(detail: detail), contact: contact)
+            return FetchFailure(.noResponse(detail: detail), contact: contact)
         }
         if cause == .tls {
             return FetchFailure(.tlsFailed(detail: detail), contact: contact)
@@ -18,7 +18,7 @@ extension CurlError {
     var contact: Contact {
         switch cause {
         case .name, .connection, .tls, .deadline, .response: .failed
-        case .tooLarge: .met
+        case .tooLarge: .reached
         case .cancelled, .busy, .request: .untried
         }
     }

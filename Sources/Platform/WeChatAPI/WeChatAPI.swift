@@ -60,14 +60,14 @@ package struct WeChatAPI: Sendable {
 
         guard let reply = WeChatReply(response) else { return .inconclusive(Self.unexpected(response)) }
         if reply.errcode == 0 { return .alive }
-        if reply.refusesToken { return .dead(errcode: reply.errcode) }
+        if reply.rejectsToken { return .dead(errcode: reply.errcode) }
 
         let rejection = reply.rejection(for: app, token: token)
-        if reply.isBusy || reply.refusesAddress {
+        if reply.isBusy || reply.rejectsAddress {
             // These errors are not about the probe itself, so it may succeed later or from another node.
             return .inconclusive(rejection.failure)
         }
-        return .refused(rejection)
+        return .rejected(rejection)
     }
 
     // MARK: Requests
@@ -130,16 +130,16 @@ package struct WeChatAPI: Sendable {
         let credential = reply.members.string(isTicket ? "ticket" : "access_token") ?? ""
 
         if reply.errcode != 0 {
-            // `refused` guarantees that nothing was replaced, which is not certain if the reply has a credential.
+            // `rejected` guarantees that nothing was replaced, which is not certain if the reply has a credential.
             guard credential.isEmpty else { return .unknown(unexpected(response)) }
-            return .refused(reply.rejection(for: app, token: kind.sentToken))
+            return .rejected(reply.rejection(for: app, token: kind.sentToken))
         }
 
         guard isUsable(credential) else { return .unknown(unexpected(response)) }
         guard let seconds = reply.members.integer("expires_in"), validLifetimeSeconds.contains(seconds) else {
             return .unknown(unexpected(response))
         }
-        return .issued(token: Token(credential), life: .seconds(seconds))
+        return .issued(token: Token(credential), lifetime: .seconds(seconds))
     }
 
     /// Callers paste credentials into URLs and shell commands, so they must not contain spaces or control characters.
@@ -151,7 +151,7 @@ package struct WeChatAPI: Sendable {
     ///
     /// It does not quote the body, which may contain a credential or echo our secret.
     private static func unexpected(_ response: CurlResponse) -> FetchFailure {
-        FetchFailure(.unexpectedResponse(status: response.status, byteCount: response.body.count), contact: .met)
+        FetchFailure(.unexpectedResponse(status: response.status, byteCount: response.body.count), contact: .reached)
     }
 }
 

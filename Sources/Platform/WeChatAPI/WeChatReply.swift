@@ -39,10 +39,10 @@ package struct WeChatReply {
     /// Whether the call's token is invalid or expired.
     ///
     /// WeChat checks the token before it does anything else.
-    package var refusesToken: Bool { Self.tokenErrcodes.contains(errcode) }
+    package var rejectsToken: Bool { Self.tokenErrcodes.contains(errcode) }
 
     /// Whether our IP address is missing from the account's allow-list.
-    package var refusesAddress: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind.rejectsAddress }
+    package var rejectsAddress: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind.rejectsAddress }
 
     /// Whether WeChat has a temporary internal error.
     var isBusy: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind == .busy }
@@ -52,7 +52,7 @@ package struct WeChatReply {
     /// The result contains neither the token nor the secret, so it is safe to log and to send in an alarm.
     package func rejection(for app: App, token: Token?) -> Rejection {
         let entry: ErrorTable.Entry
-        if token != nil, refusesToken {
+        if token != nil, rejectsToken {
             // The table would treat 40001 as a wrong secret, but this call did not send one.
             entry = ErrorTable.Entry(.tokenRejected, .backOff)
         } else {
@@ -64,13 +64,13 @@ package struct WeChatReply {
 
         var error = WeChatError(entry.kind, errcode: errcode, app: app.id)
         error.requestID = text.requestID
-        if refusesAddress {
+        if rejectsAddress {
             error.address = text.address
         } else if entry.kind == .other {
             // We have no message of our own for this errcode.
             error.detail = text.plainWords
         }
-        return Rejection(failure: FetchFailure(refusedWith: error), reaction: entry.reaction)
+        return Rejection(failure: FetchFailure(rejectedWith: error), reaction: entry.reaction)
     }
 }
 

@@ -185,8 +185,8 @@ extension KeyDocument {
     fileprivate var consoleText: String {
         switch state {
         case .current: AdminPhrase.keyCurrent.translated
-        case .expiring: AdminPhrase.keyEnding(at: localTime(until ?? "")).translated
-        case .expired: AdminPhrase.keyEnded.translated
+        case .expiring: AdminPhrase.keyExpiring(at: localTime(until ?? "")).translated
+        case .expired: AdminPhrase.keyExpired.translated
         }
     }
 

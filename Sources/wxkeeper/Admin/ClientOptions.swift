@@ -63,7 +63,7 @@ struct ClientOptions: ParsableArguments {
         for limit in limits.splitAtCommas {
             let parts = limit.split(separator: "=").map(String.init)
             guard parts.count == 2 else {
-                throw CommandError(.usage, CommandPhrase.mistake(in: "--limits", AdminPhrase.limitRule))
+                throw CommandError(.usage, CommandPhrase.invalidValue(in: "--limits", AdminPhrase.limitRule))
             }
             rates[parts[0]] = .text(parts[1])
         }

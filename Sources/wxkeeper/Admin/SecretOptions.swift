@@ -21,6 +21,6 @@ struct SecretOptions: ParsableArguments {
     func read() throws -> JSONValue {
         let isTerminal = isatty(STDIN_FILENO) == 1
         let file = secretFile ?? (isTerminal ? nil : "-")
-        return .text(try Question.appSecret(from: file))
+        return .text(try Prompt.appSecret(from: file))
     }
 }

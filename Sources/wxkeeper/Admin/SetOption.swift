@@ -21,7 +21,7 @@ struct SetOption: ParsableArguments {
         for assignment in assignments {
             let parts = assignment.split(separator: "=", maxSplits: 1).map(String.init)
             guard parts.count == 2 else {
-                throw CommandError(.usage, CommandPhrase.mistake(in: "--set", AdminPhrase.assignmentRule))
+                throw CommandError(.usage, CommandPhrase.invalidValue(in: "--set", AdminPhrase.assignmentRule))
             }
             let list = try? JSON.decode([JSONValue].self, from: parts[1].utf8)
             settings[at: parts[0].splitAtDots] = list.map(JSONValue.list) ?? .text(parts[1])

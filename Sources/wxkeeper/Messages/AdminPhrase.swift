@@ -67,9 +67,9 @@ package enum AdminPhrase {
 
     package static let keyCurrent = Localized(en: "current", zh: "有效")
     package static let useUnknown = Localized(en: "unknown", zh: "未知")
-    package static let keyEnded = Localized(en: "expired", zh: "已失效")
+    package static let keyExpired = Localized(en: "expired", zh: "已失效")
 
-    package static func keyEnding(at time: String) -> Localized {
+    package static func keyExpiring(at time: String) -> Localized {
         Localized(en: "until \(time)", zh: "\(time) 失效")
     }
 

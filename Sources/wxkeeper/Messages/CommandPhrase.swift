@@ -14,8 +14,8 @@ package enum CommandPhrase {
     )
 
     /// Attributes an error to an option, such as `--id`, or to an environment variable.
-    package static func mistake(in option: String, _ mistake: Localized) -> Localized {
-        Localized(en: "\(option): \(mistake)", zh: "\(option): \(mistake)")
+    package static func invalidValue(in option: String, _ reason: Localized) -> Localized {
+        Localized(en: "\(option): \(reason)", zh: "\(option): \(reason)")
     }
 
     package static let nameRule = Localized(

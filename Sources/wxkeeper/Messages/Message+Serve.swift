@@ -104,11 +104,11 @@ extension Message {
     /// A log line for one configuration error that a reload found.
     ///
     /// Unlike other strings it is not truncated, because the advice comes at the end.
-    package static func reloadFailed(mistake: String) -> Message {
+    package static func reloadFailed(error: String) -> Message {
         let cause = Message(
             code: "reload-invalid",
             severity: .info,
-            summary: Localized(verbatim: mistake.withoutControls())
+            summary: Localized(verbatim: error.withoutControls())
         )
         return reloadFailed(cause: cause)
     }

@@ -71,7 +71,7 @@ struct ReloadCommand: AsyncParsableCommand {
             }
             return nil
         }
-        guard let verdict else { throw CommandError(.unreachable, ReloadPhrase.noAnswer) }
+        guard let verdict else { throw CommandError(.unreachable, ReloadPhrase.noResponse) }
         return verdict
     }
 
@@ -83,7 +83,7 @@ struct ReloadCommand: AsyncParsableCommand {
                 Terminal.warn(warning)
             }
             try Terminal.print(summary)
-        case .refused(let reasons):
+        case .rejected(let reasons):
             let lines = reasons + [ReloadPhrase.keepsPreviousConfiguration.translated]
             throw CommandError(.configuration, translated: lines.joined(separator: "\n"))
         case .otherFile:

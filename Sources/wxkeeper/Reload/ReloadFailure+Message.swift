@@ -3,7 +3,7 @@ package import Localization
 extension ReloadFailure {
     package var message: Message {
         switch self {
-        case .mistakes(let place, let count):
+        case .invalid(let place, let count):
             let total = count > 1 ? count : nil
             return Message(
                 code: "reload-invalid",

@@ -63,6 +63,6 @@ struct ReloadListener: Service {
             ReloadSocket.identity(ofFile: configurationFile)
         }
         guard request.file == ownFile else { return .otherFile }
-        return try await reloader.reload(answeringIn: request.language)
+        return try await reloader.reload(respondingIn: request.language)
     }
 }

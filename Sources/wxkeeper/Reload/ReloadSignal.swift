@@ -18,7 +18,7 @@ struct ReloadSignal: Service {
                 }
             }
             for await _ in pendingReloads {
-                try await reloader.reload(answeringIn: .english)
+                try await reloader.reload(respondingIn: .english)
             }
         }
     }

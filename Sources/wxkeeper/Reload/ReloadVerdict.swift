@@ -2,7 +2,7 @@
 enum ReloadVerdict: Codable, Sendable {
     case applied(summary: String, warnings: [String])
     /// Nothing has changed.
-    case refused(reasons: [String])
+    case rejected(reasons: [String])
     /// The node was started with a different configuration file than the request names, and did not reload.
     case otherFile
 }

@@ -57,7 +57,7 @@ final class Reloader: Service {
 
     /// Returns once the node has applied or rejected its files, and throws only if the task is cancelled.
     @discardableResult
-    func reload(answeringIn language: Language) async throws -> ReloadVerdict {
+    func reload(respondingIn language: Language) async throws -> ReloadVerdict {
         let (verdicts, reply) = AsyncStream.makeStream(of: ReloadVerdict.self)
         requests.continuation.yield(Request(language: language, reply: reply))
         for await verdict in verdicts {
@@ -78,14 +78,14 @@ final class Reloader: Service {
             let verdict: ReloadVerdict
             switch try await readConfiguration() {
             case nil:
-                verdict = refuse(.timedOut(after: Self.readTimeout), in: request.language)
+                verdict = reject(.timedOut(after: Self.readTimeout), in: request.language)
             case .failure(let error):
-                verdict = refuse(error.problems, in: request.language)
+                verdict = reject(error.problems, in: request.language)
             case .success(let next) where requiresClients && next.clients.isEmpty:
-                verdict = refuse(.noClients, in: request.language)
+                verdict = reject(.noClients, in: request.language)
             case .success(let next):
                 if let item = node.registryState.registry.newConflicts(with: next).first {
-                    verdict = refuse(.conflict(item), in: request.language)
+                    verdict = reject(.conflict(item), in: request.language)
                 } else {
                     verdict = await apply(next, in: request.language)
                     requiresClients = !next.clients.isEmpty
@@ -129,23 +129,23 @@ final class Reloader: Service {
         return .applied(summary: summary.text(in: language), warnings: warnings)
     }
 
-    private func refuse(_ problems: [Problem], in language: Language) -> ReloadVerdict {
+    private func reject(_ problems: [Problem], in language: Language) -> ReloadVerdict {
         let listed = problems.prefix(Self.maxProblems)
         for problem in listed {
-            logger.log(.reloadFailed(mistake: "\(problem)"))
+            logger.log(.reloadFailed(error: "\(problem)"))
         }
 
         // Keep the end of the location, because the line and the key say more than the start of a long path.
         let firstPlace = problems.first?.place.withoutControls() ?? ""
         let shortened = String(utf8: firstPlace.utf8.suffix(Self.maxPlaceBytes))
-        activeConfiguration.noteFailedReload(.mistakes(firstPlace: Excerpt(shortened), count: problems.count))
+        activeConfiguration.noteFailedReload(.invalid(firstPlace: Excerpt(shortened), count: problems.count))
 
-        return .refused(reasons: listed.map { $0.text(in: language) })
+        return .rejected(reasons: listed.map { $0.text(in: language) })
     }
 
-    private func refuse(_ failure: ReloadFailure, in language: Language) -> ReloadVerdict {
+    private func reject(_ failure: ReloadFailure, in language: Language) -> ReloadVerdict {
         logger.log(.reloadFailed(cause: failure.message))
         activeConfiguration.noteFailedReload(failure)
-        return .refused(reasons: [failure.message.sentence(in: language)])
+        return .rejected(reasons: [failure.message.sentence(in: language)])
     }
 }

@@ -41,7 +41,7 @@ struct CheckCommand: AsyncParsableCommand {
 
         try Terminal.print("")
         let failures = await LiveCheck(configuration: configuration).run()
-        if let exitCode = ExitCode(gravestOf: failures) { throw exitCode }
+        if let exitCode = ExitCode(mostSevereOf: failures) { throw exitCode }
     }
 
     /// Root can read every file, so its check says nothing about the permissions of the packaged service.

@@ -18,7 +18,9 @@ struct KeygenCommand: ParsableCommand {
     @OptionGroup var output: OutputOption
 
     func run() throws {
-        guard id.isName() else { throw CommandError(.usage, CommandPhrase.mistake(in: "--id", CommandPhrase.nameRule)) }
+        guard id.isName() else {
+            throw CommandError(.usage, CommandPhrase.invalidValue(in: "--id", CommandPhrase.nameRule))
+        }
 
         let key = Secret.random()
         if output.json {

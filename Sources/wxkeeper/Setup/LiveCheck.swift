@@ -114,7 +114,7 @@ struct LiveCheck {
         do throws(StoreError) {
             try await RedisTrafficStore.check(in: store.session)
         } catch {
-            Terminal.warn(Message.callsUnrecorded(on: nil, because: error).sentence(in: .user))
+            Terminal.warn(Message.callLogFailing(on: nil, because: error).sentence(in: .user))
         }
         if configuration.apps.contains(where: { $0.callback?.subscribers.isEmpty == false }) {
             do throws(StoreError) {
@@ -159,7 +159,7 @@ struct LiveCheck {
     /// Cannot report the address that WeChat sees on success, because WeChat reveals it only when it rejects it.
     private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
-        case .refused(let rejection):
+        case .rejected(let rejection):
             throw rejection.failure
         case .notSent(let failure), .unknown(let failure, _):
             throw failure

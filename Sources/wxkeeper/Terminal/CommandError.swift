@@ -77,7 +77,7 @@ extension CommandError {
 
 extension ExitCode {
     /// Takes the highest exit code among errors that were already printed, or returns nil if there are none.
-    init?(gravestOf errors: [CommandError]) {
+    init?(mostSevereOf errors: [CommandError]) {
         guard let highest = errors.map(\.status.rawValue).max() else { return nil }
         self.init(highest)
     }

@@ -5,10 +5,10 @@ import KeeperConfiguration
 import Localization
 
 /// A value that comes from an option, or else from a terminal prompt.
-struct Question {
+struct Prompt {
     private static let controlC: UInt8 = 3
 
-    let prompt: Localized
+    let message: Localized
     /// The hint that is shown after an invalid answer.
     let rule: Localized
     /// The option that answers the question, such as `--appid`.
@@ -27,7 +27,7 @@ struct Question {
         guard let text = given ?? defaultAnswer else {
             throw CommandError(.usage, InitPhrase.requiredWithoutTerminal(option: option))
         }
-        guard let value = parse(text) else { throw CommandError(.usage, CommandPhrase.mistake(in: option, rule)) }
+        guard let value = parse(text) else { throw CommandError(.usage, CommandPhrase.invalidValue(in: option, rule)) }
         return value
     }
 
@@ -52,7 +52,7 @@ struct Question {
 
     /// Nil at the end of the input.
     private func readAnswer() -> String? {
-        var label = prompt.translated
+        var label = message.translated
         if let defaultAnswer, !defaultAnswer.isEmpty {
             label += " [\(defaultAnswer)]"
         }
@@ -68,16 +68,16 @@ struct Question {
     }
 }
 
-extension Question {
+extension Prompt {
     /// Reads an AppSecret from a file, from standard input for `-`, or from a prompt if no file is given.
     static func appSecret(from file: String?) throws -> String {
         let given = try file.map { try Secret(file: $0, source: "--secret-file") }
-        let question = Question(
-            prompt: InitPhrase.secretPrompt,
+        let prompt = Prompt(
+            message: InitPhrase.secretPrompt,
             rule: InitPhrase.secretRule,
             option: "--secret-file",
             isHidden: true
         )
-        return try question.answer(given: given?.reveal(), isValid: ValueRules.allowsAppSecret)
+        return try prompt.answer(given: given?.reveal(), isValid: ValueRules.allowsAppSecret)
     }
 }

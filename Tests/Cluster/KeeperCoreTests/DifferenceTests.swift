@@ -31,7 +31,7 @@ struct DifferenceTests {
     @Test func `the leader hands over when a follower gets the new secret later`() {
         let cluster = SimulatedCluster([.stable])
         cluster.resetSecret(updating: nil)
-        #expect(cluster.reportCurrentToken(.stable) == .refused(errcode: 40125))
+        #expect(cluster.reportCurrentToken(.stable) == .rejected(errcode: 40125))
         #expect(cluster.takeovers == 0)
 
         cluster.resetSecret(updating: cluster.follower)

@@ -99,10 +99,10 @@ struct LeaseTests {
     }
 
     @Test(arguments: [FetchFailure.addressRejected, .timeout])
-    func `a leader that cannot fetch from WeChat steps down`(obstacle: FetchFailure) {
+    func `a leader that cannot fetch from WeChat steps down`(unavailability: FetchFailure) {
         let cluster = SimulatedCluster()
         let first = cluster.token()
-        cluster.leader.obstacle = obstacle
+        cluster.leader.unavailability = unavailability
 
         cluster.run(for: 4100)
         #expect(cluster.token() != first)
@@ -112,7 +112,7 @@ struct LeaseTests {
     @Test func `handovers stop when WeChat rejects every node`() {
         let cluster = SimulatedCluster(settles: false)
         for node in cluster.world.nodes {
-            node.obstacle = .addressRejected
+            node.unavailability = .addressRejected
         }
 
         cluster.run(for: 2000)

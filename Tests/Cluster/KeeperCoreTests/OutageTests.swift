@@ -79,7 +79,7 @@ struct OutageTests {
     @Test func `a node fetches immediately if the last leader cannot reach WeChat`() {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
-        leader.obstacle = .timeout
+        leader.unavailability = .timeout
         cluster.world.weChat.revoke(.stable)
 
         let start = cluster.world.now
@@ -93,7 +93,7 @@ struct OutageTests {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)
-        leader.obstacle = .timeout
+        leader.unavailability = .timeout
         cluster.run(for: 200 + 10 * Double(phase))
 
         cluster.world.weChat.revoke(.stable)
@@ -106,7 +106,7 @@ struct OutageTests {
         let other = cluster.node(otherThan: leader)
         cluster.world.weChat.rejection = Rejection(errcode: 45009, .slowly)
         cluster.world.weChat.revoke(.stable)
-        #expect(cluster.reportOwnToken(.stable, at: other) == .refused(errcode: 45009))
+        #expect(cluster.reportOwnToken(.stable, at: other) == .rejected(errcode: 45009))
 
         cluster.run(for: 600)
         #expect(cluster.fetchers == [leader.name])
@@ -152,7 +152,7 @@ struct OutageTests {
         let specs: [CredentialSpec] = [.stable, .stableTicket, .wecom]
         let cluster = SimulatedCluster(specs)
         let leader = cluster.startOutage()
-        leader.obstacle = .timeout
+        leader.unavailability = .timeout
 
         var gaps = 0
         cluster.run(for: 15_000, every: 0.5) {

@@ -27,7 +27,7 @@ final class SimulatedCluster {
         schedules: [Schedule] = [Schedule(), Schedule(), Schedule()],
         settles: Bool = true
     ) {
-        world = World(seed: 1, credentials: credentials, schedules: schedules, life: 7200)
+        world = World(seed: 1, credentials: credentials, schedules: schedules, lifetime: 7200)
         // Tests edit records and revoke tokens directly, which would trip this invariant.
         world.expects.marksOnLostTokens = false
         if settles {
@@ -129,16 +129,16 @@ enum Gist: Equatable {
     case stillValid
     /// The token that the node already had.
     case current
-    case refused(errcode: Int?)
+    case rejected(errcode: Int?)
     case tooSoon, unreachable, noLeader, timedOut, tooManyWaiting, unknownApp, lacksParentToken, nothingToOffer
 
-    init(_ answer: RefreshResponse) {
+    init(_ response: RefreshResponse) {
         self =
-            switch answer {
+            switch response {
             case .token(let grant) where grant.isRefreshed: .refreshed
             case .token(let grant) where grant.isStillValid: .stillValid
             case .token: .current
-            case .refused(let failure, _): .refused(errcode: failure.errcode)
+            case .rejected(let failure, _): .rejected(errcode: failure.errcode)
             case .tooSoon: .tooSoon
             case .unreachable: .unreachable
             case .noLeader: .noLeader

@@ -19,7 +19,7 @@ struct SnapshotTests {
     @Test func `a follower knows which node's address was rejected`() {
         let cluster = SimulatedCluster([.stable], settles: false)
         for node in cluster.world.nodes {
-            node.obstacle = .addressRejected
+            node.unavailability = .addressRejected
         }
         cluster.run(for: 60)
 

@@ -126,7 +126,7 @@ struct StoreTests {
         cluster.run(for: 10)
         #expect(cluster.record?.credential?.version == version)
         #expect(cluster.calls.isEmpty)
-        #expect(Set(cluster.alarms) == [.foreignWriting])
+        #expect(Set(cluster.alarms) == [.foreignData])
     }
 
     // MARK: Clock jumps

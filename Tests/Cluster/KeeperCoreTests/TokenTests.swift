@@ -102,7 +102,7 @@ struct TokenTests {
 
     @Test func `if WeChat rejects probes, a reported token is replaced only when it is old`() {
         let cluster = SimulatedCluster()
-        cluster.world.weChat.refusesProbes = true
+        cluster.world.weChat.rejectsProbes = true
         #expect(cluster.reportCurrentToken() == .unreachable)
 
         cluster.run(for: 300)
@@ -132,7 +132,7 @@ struct TokenTests {
 
     @Test func `if WeChat rejects probes, the watch fetches instead or raises an alarm`() {
         let cluster = SimulatedCluster([.classic, .wecom])
-        cluster.world.weChat.refusesProbes = true
+        cluster.world.weChat.rejectsProbes = true
         cluster.run(for: 130)
         #expect(cluster.alarms == [.failing])
 
@@ -143,10 +143,10 @@ struct TokenTests {
     @Test func `one lost probe costs a WeCom app one fetch`() {
         let cluster = SimulatedCluster([.wecom])
         let leader = cluster.leader
-        leader.obstacle = .timeout
+        leader.unavailability = .timeout
         cluster.runUntil { cluster.probes == 1 }
         cluster.run(for: 1)
-        leader.obstacle = nil
+        leader.unavailability = nil
 
         cluster.run(for: 600)
 
@@ -158,7 +158,7 @@ struct TokenTests {
     @Test func `a forced refresh skips the backoff but is rate limited`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.rejection = Rejection(errcode: 89503, .slowly)
-        #expect(cluster.ask(.forced) == .refused(errcode: 89503))
+        #expect(cluster.ask(.forced) == .rejected(errcode: 89503))
 
         cluster.world.weChat.rejection = nil
         #expect(cluster.ask(.forced) == .refreshed)
@@ -170,7 +170,7 @@ struct TokenTests {
         let cluster = SimulatedCluster([.stable])
         cluster.run(for: 6000)
         cluster.world.weChat.rejection = Rejection(errcode: 45009, .pause(for: .seconds(3600)))
-        #expect(cluster.ask(.forced, .stable) == .refused(errcode: 45009))
+        #expect(cluster.ask(.forced, .stable) == .rejected(errcode: 45009))
 
         let nextAttempt = try #require(cluster.leader.unhealthy.first?.nextAttempt)
         #expect(nextAttempt <= .seconds(60))
@@ -211,7 +211,7 @@ struct TokenTests {
         let cluster = SimulatedCluster([spec])
         cluster.world.weChat.revoke(spec.id)
         cluster.world.weChat.rejection = Rejection(errcode: -1, .backOff)
-        #expect(cluster.reportCurrentToken(spec.id) == .refused(errcode: -1))
+        #expect(cluster.reportCurrentToken(spec.id) == .rejected(errcode: -1))
 
         cluster.run(for: 1)
         #expect(cluster.running.map { $0.expiresIn(spec.id) } == [1, 1, 1])
@@ -219,7 +219,7 @@ struct TokenTests {
         #expect(cluster.follower.unhealthy.map(\.left) == [.zero])
 
         // The token stays marked as dead after a failover, even if the new leader cannot probe it.
-        cluster.world.weChat.refusesProbes = true
+        cluster.world.weChat.rejectsProbes = true
         cluster.leader.deliver(.stepDown)
         cluster.run(for: 1)
         #expect(cluster.running.map { $0.expiresIn(spec.id) } == [1, 1, 1])

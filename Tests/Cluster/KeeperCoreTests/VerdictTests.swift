@@ -27,6 +27,6 @@ struct VerdictTests {
         keeper.liveness.takeLeadersVerdict(isDead: false)
 
         let report = RefreshRequest(credentialID: .classic, reason: .report(credential.fingerprint))
-        #expect(keeper.answer(to: report, since: context.now, context) == nil)
+        #expect(keeper.response(to: report, since: context.now, context) == nil)
     }
 }

@@ -13,14 +13,14 @@ import Testing
 
     private static let failure = """
         {"contact": "addressRejected", "isTokenDead": false,
-         "reason": {"refused": {"_0": {"address": {"text": "10.0.0.1"}, "app": "wx1", "detail": {"text": "no"},
+         "reason": {"rejected": {"_0": {"address": {"text": "10.0.0.1"}, "app": "wx1", "detail": {"text": "no"},
            "errcode": 40164, "kind": "addressRejected", "node": "a", "requestID": {"text": "r"}}}},
          "retryAt": {"nanoseconds": 7}}
         """
 
     private static let credential = """
         {"account": "aa", "cause": "due", "earlier": ["ee"], "epoch": 3, "expiresAt": {"nanoseconds": 9},
-         "fetchedAt": {"nanoseconds": 8}, "fingerprint": "ff", "life": \(second),
+         "fetchedAt": {"nanoseconds": 8}, "fingerprint": "ff", "lifetime": \(second),
          "token": {"secret": "t"}, "tokenType": {"ticket": {"_0": "wx_card"}}, "version": 5}
         """
 
@@ -58,17 +58,17 @@ import Testing
         #"{"inventory": {}}"#,
         #"{"inventoryDigest": {}}"#,
     ])
-    func `a peer request keeps its format`(question: String) throws {
-        let request = #"{"nonce": 1, "question": \#(question), "recipient": 2, "time": {"nanoseconds": 3}}"#
+    func `a peer request keeps its format`(operation: String) throws {
+        let request = #"{"nonce": 1, "operation": \#(operation), "recipient": 2, "time": {"nanoseconds": 3}}"#
         try expectRoundTrip(of: PeerRequest.self, request)
     }
 
     @Test(arguments: [
-        #"{"answer": {"_0": {"noLeader": {}}}}"#,
-        #"{"answer": {"_0": {"tooSoon": {"retryAfter": \#(second)}}}}"#,
-        #"{"answer": {"_0": {"refused": {"_0": \#(failure), "retryAfter": \#(second)}}}}"#,
+        #"{"response": {"_0": {"noLeader": {}}}}"#,
+        #"{"response": {"_0": {"tooSoon": {"retryAfter": \#(second)}}}}"#,
+        #"{"response": {"_0": {"rejected": {"_0": \#(failure), "retryAfter": \#(second)}}}}"#,
         """
-        {"answer": {"_0": {"token": {"_0":
+        {"response": {"_0": {"token": {"_0":
           {"credential": \(credential), "isRefreshed": true, "isStillValid": false, "time": {"nanoseconds": 1}}}}}}
         """,
         #"{"inventory": {"_0": {"digest": "dd", "items": [{"app": {"_0": "wx1"}}, {"secret": "ss"}]}}}"#,
@@ -87,7 +87,7 @@ import Testing
     @Test(arguments: [
         #"{"tookLease": {"_1": "expired", "from": "b"}}"#,
         #"{"resigned": {"_0": "leaving"}}"#,
-        #"{"fetched": {"_0": "wx1", "_1": "forced", "life": \#(second)}}"#,
+        #"{"fetched": {"_0": "wx1", "_1": "forced", "lifetime": \#(second)}}"#,
         #"{"fetchFailed": {"_0": "wx1", "_1": "died-early", "_2": \#(failure), "retryAfter": \#(second)}}"#,
         #"{"diedEarly": {"isSingleNode": false}}"#,
         #"{"forcedRefresh": {"client": "ops"}}"#,
@@ -105,7 +105,7 @@ import Testing
     // MARK: What a later version may write
 
     @Test func `a record with an unknown failure reason still decodes its token`() throws {
-        let failure = #"{"contact": "met", "isTokenDead": false, "reason": {"unheardOf": {}}}"#
+        let failure = #"{"contact": "reached", "isTokenDead": false, "reason": {"unheardOf": {}}}"#
         let record = try decode(Record.self, record(failure: failure))
         #expect(record.credential?.token == Token("t"))
     }

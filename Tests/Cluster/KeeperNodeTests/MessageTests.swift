@@ -12,7 +12,7 @@ import WeChatAPI
     private var quotaExhausted: FetchFailure {
         var error = WeChatError(.quotaExhausted, errcode: 45009, app: shop)
         error.requestID = Excerpt("6500aaaa-1111bbbb-2222cccc")
-        return FetchFailure(refusedWith: error)
+        return FetchFailure(rejectedWith: error)
     }
 
     @Test func `a WeChat error ends with its errcode and rid`() {
@@ -41,7 +41,7 @@ import WeChatAPI
         let rejection = StoreRejection.redis(.noPermission).message
 
         #expect(rejection.sentence().contains("not renewed"))
-        #expect(!Message.mirrorUnwritten(cause: rejection).sentence().contains("not renewed"))
+        #expect(!Message.mirrorWriteFailed(cause: rejection).sentence().contains("not renewed"))
     }
 
     @Test func `a state file that cannot be saved is critical, whatever the reason`() {

@@ -18,7 +18,7 @@ import Testing
             responder = PeerResponder(node: node.service, logger: node.log.logger)
             keyring = node.service.keyring.derived(for: "peers default")
             request = PeerRequest(
-                question: .refresh(RefreshRequest(app: blog, reason: .forced)),
+                operation: .refresh(RefreshRequest(app: blog, reason: .forced)),
                 recipient: node.status.me.incarnation,
                 time: PeerClock().now
             )
@@ -28,7 +28,7 @@ import Testing
         ///
         /// The purpose and the contexts are spelled out, because nodes of different versions must agree on them.
         func send() async -> [UInt8]? {
-            await responder.answer(Array(keyring.encryptJSON(request, context: "request").utf8))
+            await responder.respond(to: Array(keyring.encryptJSON(request, context: "request").utf8))
         }
 
         func sendAndDecrypt() async -> PeerRequest.Reply? {
@@ -41,7 +41,7 @@ import Testing
         try await TestCluster.run { cluster in
             let sender = Sender(to: try await cluster.start())
 
-            #expect(await sender.sendAndDecrypt() == .answer(.unknownApp))
+            #expect(await sender.sendAndDecrypt() == .response(.unknownApp))
             #expect(await sender.send() == nil)
         }
     }
@@ -53,7 +53,7 @@ import Testing
             let follower = try await cluster.start("b")
             try await follower.waitForCredential()
             var sender = Sender(to: follower)
-            sender.request.question = .stepDown(client: "ops")
+            sender.request.operation = .stepDown(client: "ops")
 
             let reply = await sender.sendAndDecrypt()
 

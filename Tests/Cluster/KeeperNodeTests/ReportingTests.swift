@@ -44,7 +44,7 @@ import WeChatSimulator
             var error = WeChatError(.addressRejected, errcode: 40164, app: shop)
             error.address = Excerpt("203.0.113.9")
 
-            node.service.noteAddressRejection(FetchFailure(refusedWith: error), app: shop)
+            node.service.noteAddressRejection(FetchFailure(rejectedWith: error), app: shop)
 
             try await eventually("the message") { !cluster.weChat.messages.isEmpty }
             // Skip the title, which also contains the node's name.
@@ -54,7 +54,7 @@ import WeChatSimulator
             }
 
             node.service.noteAddressRejection(nil, app: shop)
-            #expect(!node.alarmKinds.contains(.addressRefused))
+            #expect(!node.alarmKinds.contains(.addressRejected))
         }
     }
 

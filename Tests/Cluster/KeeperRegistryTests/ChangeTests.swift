@@ -33,7 +33,7 @@ import Testing
     @Test mutating func `an invalid change reports all its errors and changes nothing`() throws {
         let json = #"{"apps":["wxnone"],"can":["read","reed"],"form":[],"id":"other","key":"my-very-own-key-0123"}"#
 
-        let errors = bench.mistakes(in: try .putClient("shop", json))
+        let errors = bench.errors(in: try .putClient("shop", json))
 
         #expect(Set(errors.map(\.keyPath)) == ["apps[0]", "can[1]", "form", "id", "key"])
         #expect(!"\(errors)".contains("my-very-own"))
@@ -50,7 +50,7 @@ import Testing
         (#"{"secret":"\#(appSecret)","kind":"\#(hostileMarks)"}"#, "kind"),
     ])
     mutating func `an app cannot refer to resources that it does not own`(json: String, key: String) throws {
-        let errors = bench.mistakes(in: try .putApp("wxnew", json))
+        let errors = bench.errors(in: try .putApp("wxnew", json))
 
         #expect(errors.first?.keyPath == key)
     }
@@ -58,14 +58,14 @@ import Testing
     @Test mutating func `a misspelled key cannot be reset`() throws {
         try bench.make(.putClient("shop"))
 
-        let errors = bench.mistakes(in: try .putClient("shop", #"{"form":null,"limits":{"cals":null,"reads":null}}"#))
+        let errors = bench.errors(in: try .putClient("shop", #"{"form":null,"limits":{"cals":null,"reads":null}}"#))
 
         #expect(Set(errors.map(\.keyPath)) == ["form", "limits.cals"])
     }
 
     @Test(arguments: ["..", fileKey])
     mutating func `an id cannot be a key or a dot segment`(id: String) throws {
-        let errors = bench.mistakes(in: try .putClient(id))
+        let errors = bench.errors(in: try .putClient(id))
 
         #expect(errors.map(\.keyPath) == ["id"])
         #expect(!"\(errors)".contains(fileKey))
@@ -86,7 +86,7 @@ import Testing
     }
 
     @Test mutating func `the default client cannot have the admin permission`() throws {
-        #expect(bench.mistakes(in: try .putClient("default", #"{"can":["admin"]}"#)).map(\.keyPath) == ["can"])
+        #expect(bench.errors(in: try .putClient("default", #"{"can":["admin"]}"#)).map(\.keyPath) == ["can"])
     }
 
     @Test mutating func `apps and clients defined in the file cannot be edited`() throws {

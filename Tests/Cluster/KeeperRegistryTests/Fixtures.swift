@@ -107,11 +107,11 @@ struct Bench {
         }
     }
 
-    mutating func mistakes(in request: ChangeRequest) -> [Problem] {
+    mutating func errors(in request: ChangeRequest) -> [Problem] {
         do {
             try make(request)
         } catch {
-            if case .mistakes(let problems) = error { return problems }
+            if case .invalid(let problems) = error { return problems }
         }
         return []
     }

@@ -32,7 +32,7 @@ private struct Harness {
         _ body: (Registrar) async throws -> Value = { $0.state }
     ) async throws -> Value {
         let route = RedisRoute.address(RedisEndpoint(host: "127.0.0.1", port: redis.port))
-        let store = RedisStore(cluster: "test", route: route, keyring: Keyring(secret), logger: LogBook().logger)
+        let store = RedisStore(cluster: "test", route: route, keyring: Keyring(secret), logger: LogRecorder().logger)
         let keyring = Keyring(secret, secondary: [previous].compactMap(\.self))
         let copy = RegistryFile(
             folder: folder ?? "\(sandbox.path)/\(node)",
@@ -273,7 +273,7 @@ extension Registrar.State {
     @Test func `a single node keeps its entries when it joins a cluster`() async throws {
         try await Harness.with { harness in
             try harness.sandbox.write(secret.reveal(), to: "secret")
-            let store = try FileStore(folder: harness.sandbox.path, logger: LogBook().logger)
+            let store = try FileStore(folder: harness.sandbox.path, logger: LogRecorder().logger)
             let copy = RegistryFile(folder: harness.sandbox.path, keyring: Keyring(store.secret))
             var bench = try Bench()
             try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))

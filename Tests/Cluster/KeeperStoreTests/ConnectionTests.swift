@@ -39,7 +39,7 @@ extension StoreTests {
         }
 
         @Test func `a connection error includes the server's address`() async {
-            let failure = ConnectionFailure.server(address: "127.0.0.1:1", cause: .unreachable(.refused))
+            let failure = ConnectionFailure.server(address: "127.0.0.1:1", cause: .unreachable(.connectionRefused))
             await #expect(throws: StoreError.unreachable(failure)) {
                 try await inspect(RedisEndpoint(host: "127.0.0.1", port: 1))
             }
@@ -53,7 +53,7 @@ extension StoreTests {
                 try scripts.decode(ScriptReply(reply, connectionID: 0), for: .tick(Tick(member: alice)))
             }
 
-            #expect(StoreError(error) == refused(.unexpectedReply))
+            #expect(StoreError(error) == rejected(.unexpectedReply))
         }
 
         @Test func `hints resume after the subscription was killed`() async throws {
@@ -67,7 +67,7 @@ extension StoreTests {
         }
 
         @Test func `a denied subscription is logged again when the error recurs`() async throws {
-            let log = LogBook()
+            let log = LogRecorder()
             let withoutSubscribe = ["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-subscribe"]
 
             try await withRedis(withoutSubscribe, log: log) { store, server in

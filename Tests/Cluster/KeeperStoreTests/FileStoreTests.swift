@@ -8,7 +8,7 @@ import Testing
 
 extension StoreTests {
     @Suite struct File {
-        private let log = LogBook()
+        private let log = LogRecorder()
         private var files: FileManager { .default }
 
         @Test func `records and history survive a crash, but the lease does not`() async throws {

@@ -49,7 +49,7 @@ extension StoreTests {
                 ]
                 let mirror = TokenMirror(token: Token("a\"b"), timeLeft: .seconds(600), keys: keys)
 
-                await #expect(throws: refused(.noPermission)) { try await store.mirror([mirror], before: .soon) }
+                await #expect(throws: rejected(.noPermission)) { try await store.mirror([mirror], before: .soon) }
 
                 #expect(try await server.send("GET", "m:plain").text == "a\"b")
                 #expect(try await server.send("GET", "m:json").text == #""a\"b""#)

@@ -56,7 +56,7 @@ extension StoreTests {
 
         @Test func `a missing password is reported`() async throws {
             try await withRedisServer(["--requirepass", "x"]) { server in
-                _ = await #expect(throws: refused(.passwordRequired)) { try await inspect(server.endpoint) }
+                _ = await #expect(throws: rejected(.passwordRequired)) { try await inspect(server.endpoint) }
             }
         }
 
@@ -64,7 +64,7 @@ extension StoreTests {
             try await withRedisServer { server in
                 var endpoint = server.endpoint
                 endpoint.password = Secret("x")
-                await #expect(throws: refused(.passwordNotSet)) { try await inspect(endpoint) }
+                await #expect(throws: rejected(.passwordNotSet)) { try await inspect(endpoint) }
             }
         }
 
@@ -72,7 +72,7 @@ extension StoreTests {
             try await withRedisServer { server in
                 var endpoint = server.endpoint
                 endpoint.database = 99
-                await #expect(throws: refused(.unknownDatabase)) { try await inspect(endpoint) }
+                await #expect(throws: rejected(.unknownDatabase)) { try await inspect(endpoint) }
             }
         }
 
@@ -84,7 +84,7 @@ extension StoreTests {
         @Test(arguments: Backend.servers)
         func `the error names the command that a script cannot call`(backend: Backend) async throws {
             try await withRedis(["--rename-command", "TIME", "HIDDEN"], program: backend.rawValue) { store, _ in
-                _ = await #expect(throws: refused(.commandUnavailable, command: "TIME")) { try await store.tick() }
+                _ = await #expect(throws: rejected(.commandUnavailable, command: "TIME")) { try await store.tick() }
             }
         }
     }

@@ -79,7 +79,7 @@ extension StoreTests {
                     #expect(try await store.tick().heartbeat.beat == 2)
 
                     await store.mainLink.current?.close()
-                    await #expect(throws: refused(.wrongPassword)) { try await store.tick() }
+                    await #expect(throws: rejected(.wrongPassword)) { try await store.tick() }
 
                     try await server.send(line: "ACL SETUSER keeper >PASSWORD")
                     try await eventually("the store recovers") { (try? await store.tick()) != nil }
@@ -88,7 +88,7 @@ extension StoreTests {
         }
 
         @Test func `a policy that can evict our keys is logged once`() async throws {
-            let log = LogBook()
+            let log = LogRecorder()
             try await withRedis(["--maxmemory-policy", "volatile-ttl"], log: log) { store, server in
                 #expect(try await inspect(server.endpoint).warnings.isEmpty)
                 #expect(try await inspect(server.endpoint, hasMirrors: true).warnings.count == 1)

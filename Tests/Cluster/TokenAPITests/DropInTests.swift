@@ -142,7 +142,7 @@ import Testing
                 #expect(rejection.status == 200, label)
                 #expect(rejection.errcode == (exchange.response == Self.token ? 40_125 : 40_001), label)
             }
-            #expect(node.provider.refreshRequests.isEmpty)
+            #expect(node.fake.refreshRequests.isEmpty)
         }
     }
 
@@ -171,7 +171,7 @@ import Testing
             "/cgi-bin/ticket/get?type=agent_config&access_token=token-hr",
         ]
         try await TestServer.with { node throws in
-            node.provider.with { $0.now = .seconds(3700 - 489) }
+            node.fake.with { $0.now = .seconds(3700 - 489) }
             for target in tickets {
                 #expect(try await node.get(target)["expires_in"] == "1800")
             }
@@ -185,14 +185,14 @@ import Testing
         try await TestServer.with(TestConfiguration.standard + reader) { node throws in
             #expect(try await node.send(forcedRefresh(by: "reader")).errcode == 48_001)
             #expect(try await node.send(forcedRefresh(by: "shop"))["access_token"] == "token-wx1-new")
-            try #require(node.provider.refreshRequests.count == 1)
-            #expect(node.provider.refreshRequests[0].reason != .forced)
+            try #require(node.fake.refreshRequests.count == 1)
+            #expect(node.fake.refreshRequests[0].reason != .forced)
         }
     }
 
     @Test func `force_refresh without a leader gets -1`() async throws {
         try await TestServer.with { node in
-            node.provider.with { $0.refreshAnswer = .noLeader }
+            node.fake.with { $0.refreshResponse = .noLeader }
             let reply = try await node.send(forcedRefresh(by: "shop"))
             #expect(reply.errcode == -1)
         }

@@ -28,7 +28,7 @@ import Testing
 
     @Test func `a stuck node fails every health check`() async throws {
         try await TestServer.with { node throws in
-            node.provider.with { $0.now = $0.now + Schedule.stuckAfter }
+            node.fake.with { $0.now = $0.now + Schedule.stuckAfter }
             for path in ["/livez", "/readyz", "/leader", "/health"] {
                 #expect(try await node.get(path).status == 503)
             }
@@ -40,10 +40,10 @@ import Testing
         try await TestServer.with { node throws in
             #expect(try await node.get("/readyz").status == 200)
 
-            node.provider.with { $0.snapshot.node.isDraining = true }
+            node.fake.with { $0.snapshot.node.isDraining = true }
             #expect(try await node.get("/readyz").status == 200)
 
-            node.provider.with { $0.now = $0.now + .milliseconds(10) }
+            node.fake.with { $0.now = $0.now + .milliseconds(10) }
             #expect(try await node.get("/readyz")["reasons"] == #"["draining"]"#)
         }
     }

@@ -24,7 +24,7 @@ import Testing
             let ops = try await node.post("/operate/refresh", body, key: "ops-key")
             #expect(ops["refreshed"] == "true")
             #expect(ops["access_token"] == nil)
-            #expect(node.provider.with { $0.operators } == ["admin", "ops"])
+            #expect(node.fake.with { $0.operators } == ["admin", "ops"])
         }
     }
 
@@ -52,8 +52,8 @@ import Testing
         ]
         try await TestServer.with { node in
             for expected in cases {
-                node.provider.with { $0.stepDownOutcome = expected.outcome }
-                node.provider.with { $0.leadersOutcome = expected.leadersOutcome }
+                node.fake.with { $0.stepDownOutcome = expected.outcome }
+                node.fake.with { $0.leadersOutcome = expected.leadersOutcome }
                 let reply = try await node.post("/operate/step-down", key: "admin-key")
                 #expect(reply.status == expected.status)
                 #expect(reply["leader"] == expected.leader)

@@ -66,8 +66,8 @@ import TokenAPI
 
     @Test func `the event loop and the router give the same response to every read`() async throws {
         try await TestServer.with(TestConfiguration.standard + Self.clients) { node in
-            node.provider.changeCredential("wxK") { $0.credential = nil }
-            node.provider.changeCredential("wx1#wx_card") { $0.credential = nil }
+            node.fake.changeCredential("wxK") { $0.credential = nil }
+            node.fake.changeCredential("wx1#wx_card") { $0.credential = nil }
             try node.useUpReads(of: "slow")
 
             for request in Self.successes + Self.failures {

@@ -34,7 +34,7 @@ import WeChatAPI
         target: String
     ) async throws {
         try await TestServer.with { node in
-            node.provider.setToken(token, of: "wx1")
+            node.fake.setToken(token, of: "wx1")
             let reply = try await node.get(target, key: "shop-key")
             #expect(reply.body == #"{"appid":"wx1","access_token":\#(JSON.quoted(token)),"expires_in":3600}"#)
             #expect(reply.header("X-Wxkeeper-Node") == "a")
@@ -55,19 +55,19 @@ import WeChatAPI
             let connection = try await node.connect()
             #expect(try await connection.ask(Requests.read)["access_token"] == "token-wx1")
 
-            node.provider.setToken("next", of: "wx1")
-            node.provider.with { $0.now = .seconds(700) }
+            node.fake.setToken("next", of: "wx1")
+            node.fake.with { $0.now = .seconds(700) }
             #expect(try await connection.ask(Requests.read).body.hasSuffix(#""next","expires_in":3000,"stale":true}"#))
 
-            node.provider.with { $0.now = .seconds(3700) }
+            node.fake.with { $0.now = .seconds(3700) }
             #expect(try await connection.ask(Requests.read).status == 503)
         }
     }
 
     @Test func `the error for a missing token includes the cause and the retry time`() async throws {
-        let cause = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_125))
+        let cause = FetchFailure(rejectedWith: WeChatError(.other, errcode: 40_125))
         try await TestServer.with { node in
-            node.provider.changeCredential("wx1") { state in
+            node.fake.changeCredential("wx1") { state in
                 state.credential = nil
                 state.lastFailure = cause
                 state.nextAttempt = .seconds(400)
@@ -108,14 +108,14 @@ import WeChatAPI
 
     @Test func `reporting a token that WeChat accepts returns still_valid`() async throws {
         try await TestServer.with { node in
-            node.provider.answerThatTokenIsStillValid(of: "wx1")
+            node.fake.respondThatTokenIsStillValid(of: "wx1")
             let reply = try await node.report("x")
             #expect(reply["still_valid"] == "true")
         }
     }
 
     @Test func `a failed refresh returns the cause and a Retry-After header`() async throws {
-        let rejection = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_164))
+        let rejection = FetchFailure(rejectedWith: WeChatError(.other, errcode: 40_164))
         let cases = [
             FailedRefresh(
                 response: .tooSoon(retryAfter: .milliseconds(41_200)),
@@ -124,19 +124,19 @@ import WeChatAPI
                 retryAfter: "42"
             ),
             FailedRefresh(
-                response: .refused(rejection, retryAfter: .seconds(60)),
+                response: .rejected(rejection, retryAfter: .seconds(60)),
                 status: 502,
                 errcode: 40_164,
                 retryAfter: "60"
             ),
-            FailedRefresh(response: .unreachable(FetchFailure(.noAnswer(detail: nil)), retryAfter: .zero)),
+            FailedRefresh(response: .unreachable(FetchFailure(.noResponse(detail: nil)), retryAfter: .zero)),
             FailedRefresh(response: .noLeader),
             FailedRefresh(response: .timedOut),
             FailedRefresh(response: .unknownApp),
         ]
         try await TestServer.with { node in
             for expected in cases {
-                node.provider.with { $0.refreshAnswer = expected.response }
+                node.fake.with { $0.refreshResponse = expected.response }
                 let reply = try await node.report("x")
                 #expect(reply.status == expected.status)
                 #expect(reply.errcode == expected.errcode)

@@ -28,7 +28,7 @@ import WeChatSimulator
     @Test func readsFailOverFromAFrozenNodeAndUnsentCallsFromADeadNode() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
-            $0.isPatient = false
+            $0.hasLongTimeouts = false
         } do: { cluster in
             // With round robin, three consecutive requests cover all three nodes.
             try await cluster.follower().kill()
@@ -52,7 +52,7 @@ import WeChatSimulator
     @Test func aReadWaitsWhenAllNodesTimeOutOnTheirHealthChecks() async throws {
         try await withCluster {
             $0.balancers = [.haproxy]
-            $0.isPatient = false
+            $0.hasLongTimeouts = false
         } do: { cluster in
             for node in cluster.nodes {
                 node.send(.suspend)
@@ -79,7 +79,7 @@ import WeChatSimulator
         try await withCluster {
             $0.balancers = [balancer]
         } do: { cluster in
-            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .echo, times: 1))
+            cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .echo, times: 1))
             let warmUp = cluster.front.url + "/livez"
             let call = cluster.front.url + cluster.gatewayTarget("echo")
             async let output = curl(["--request", method, "--write-out", "%{http_code} %{num_connects}", warmUp, call])
@@ -109,7 +109,7 @@ import WeChatSimulator
             let sessions = try await curl(warmUps).ranges(of: "session_key")
             #expect(sessions.count == 6)
 
-            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .session, times: 1))
+            cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .session, times: 1))
             let code = cluster.wechat.issueCode(for: stable)
             let login = loginURL(at: front, key: key, code: code)
             async let output = curl(["--write-out", "%{http_code}", front.url + "/livez", login])

@@ -26,7 +26,7 @@ import WeChatSimulator
             try? await Task.sleep(for: .seconds(7))
             return await SimulatedSubscriber.echo(message)
         } _: { stage in
-            let options = SimulatedPusher.Manner {
+            let options = SimulatedPusher.Options {
                 $0.attempts = 1
                 $0.timeout = .seconds(5)
             }

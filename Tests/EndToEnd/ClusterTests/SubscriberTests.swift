@@ -48,8 +48,8 @@ struct Stage {
     func push(
         _ message: String,
         at node: Int = 0,
-        _ options: SimulatedPusher.Manner = .init()
-    ) async throws -> SimulatedPusher.Answer {
+        _ options: SimulatedPusher.Options = .init()
+    ) async throws -> SimulatedPusher.Outcome {
         try await SimulatedPusher(url: "\(cluster.nodes[node].http.url)/callback/\(stable)", keys: keys).push(
             message,
             options
@@ -120,7 +120,7 @@ private let hello = SimulatedPusher.text("confidential")
             return await SimulatedSubscriber.echo(message)
         } _: { stage in
             // A busy machine may miss WeChat's 5 s timeout. A node that waited for the bot would return its reply.
-            let options = SimulatedPusher.Manner {
+            let options = SimulatedPusher.Options {
                 $0.attempts = 1
                 $0.timeout = .seconds(30)
             }

@@ -46,7 +46,7 @@ func expectDrillToPass(_ name: String, hasTLS: Bool = false) async throws {
     var options = Drill.Options()
     options.readsPerSecond = 20
     options.hasTLS = hasTLS
-    options.isPatient = true
+    options.hasLongTimeouts = true
 
     let recording = try await drill.run(options)
     #expect(recording.violations(neededRotations: drill.neededRotations, maxDeadTime: maxDeadTime) == [])

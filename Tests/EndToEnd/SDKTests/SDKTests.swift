@@ -73,8 +73,8 @@ struct SDKTests {
             try await callers.advance(by: 3)
 
             let leader = try await cluster.leader()
-            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .session, node: leader.name))
-            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .userToken, node: leader.name))
+            cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .session, node: leader.name))
+            cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .userToken, node: leader.name))
             try await eventually("every caller waits for the leader", every: .milliseconds(50)) {
                 cluster.wechat.callsWithLostAnswers.count == callers.count
             }
@@ -157,7 +157,7 @@ struct SDKTests {
     @Test func aMessageIsNotResentWhenItsNodeIsKilledAfterDelivery() async throws {
         try await sendMessages { cluster, senders in
             let leader = try await cluster.leader()
-            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .message, node: leader.name))
+            cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .message, node: leader.name))
             try await eventually("every sender waits for the leader", every: .milliseconds(200)) {
                 let delivered = cluster.wechat.callsWithLostAnswers.filter { $0.result == .accepted }
                 return delivered.count == senders.count

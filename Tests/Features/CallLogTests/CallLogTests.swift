@@ -14,7 +14,7 @@ import Testing
     }
 
     @Test func `a failed call can be found by its rid and has a localized explanation`() async throws {
-        try await TestServer.withRecording(answering: Self.rejecting(45009, "quota rid: \(Self.rid)")) { node in
+        try await TestServer.withRecording(responding: Self.rejecting(45009, "quota rid: \(Self.rid)")) { node in
             _ = try await node.sendMessage()
 
             let log = try await node.calls(atLeast: 1, "?search=\(Self.rid)", headers: ["Accept-Language: zh-CN"])
@@ -27,7 +27,7 @@ import Testing
 
     @Test func `WeCom's hint is recorded as the rid`() async throws {
         let hint = "1576065934_28_e0fae07666aa64636023c1fa7e8f49a4"
-        try await TestServer.withRecording(answering: Self.rejecting(60011, "no, hint: [\(hint)], from ip")) { node in
+        try await TestServer.withRecording(responding: Self.rejecting(60011, "no, hint: [\(hint)], from ip")) { node in
             _ = try await node.sendMessage()
             #expect(try await node.calls(atLeast: 1).calls[0].rid == hint)
         }
@@ -36,8 +36,8 @@ import Testing
     @Test func `a call that is retried with a new token is logged once`() async throws {
         let rejection = Self.rejecting(40001, "invalid credential rid: \(Self.rid)")
         let script: ScriptedWeChat.Script = { $0.hasSuffix("=dead") ? rejection($0) : ScriptedWeChat.success($0) }
-        try await TestServer.withRecording(answering: script) { node in
-            node.provider.setToken("dead", of: "wx1")
+        try await TestServer.withRecording(responding: script) { node in
+            node.fake.setToken("dead", of: "wx1")
             #expect(try await node.sendMessage().body == "{}")
 
             let calls = try await node.calls(atLeast: 1).calls
@@ -90,7 +90,7 @@ import Testing
     }
 
     @Test func `the log distinguishes a call with no response from one that was not sent`() async throws {
-        try await TestServer.withRecording(answering: { _ in "" }) { node in
+        try await TestServer.withRecording(responding: { _ in "" }) { node in
             _ = try await node.sendMessage()
             #expect(try await node.calls(atLeast: 1).calls[0].line.hasSuffix("504 504 gateway.no-response"))
         }
@@ -127,7 +127,7 @@ import Testing
     @Test func `every filter narrows the log`() async throws {
         let rejection = Self.rejecting(43004, "require subscribe")
         let script: ScriptedWeChat.Script = { $0.contains("message") ? rejection($0) : ScriptedWeChat.success($0) }
-        try await TestServer.withRecording(answering: script) { node in
+        try await TestServer.withRecording(responding: script) { node in
             _ = try await node.sendMessage()
             _ = try await node.get("/cgi-bin/user/get?access_token=wide-key&from_appid=wxK")
             _ = try await node.calls(atLeast: 2)

@@ -11,7 +11,7 @@ let keyring = Keyring(Secret("a secret for tests"))
 /// A node's recorder and writer, which the test flushes manually.
 struct TestNode {
     let recorder: TrafficRecorder
-    let log = LogBook()
+    let log = LogRecorder()
     var writer: TrafficWriter
 
     init(_ name: String = "a", store: any TrafficStore) {

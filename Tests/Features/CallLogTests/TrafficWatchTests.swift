@@ -50,7 +50,7 @@ import Testing
         fixture.observe(fixture.call(45009))
         fixture.run(for: 600) { [$0.call(0, path: "/a/other")] }
         let calls = FailedCalls(app: AppID("wx1"), path: "/a/send", cause: .errcode(45009), clients: [])
-        #expect(fixture.alarms == [.quotaUsedUp(calls, isDaily: true)])
+        #expect(fixture.alarms == [.quotaExceeded(calls, isDaily: true)])
 
         fixture.run(for: 10) { [$0.call(0)] }
         #expect(fixture.alarms.isEmpty)

@@ -90,7 +90,7 @@ import Testing
         }
 
         #expect(try alarms(for: bot, fail) == [.replyDropped(bot, .lateReply)])
-        #expect(try alarms(for: bot, replies: .only, fail) == [.pushesUnanswered(bot, .lateReply)])
+        #expect(try alarms(for: bot, replies: .only, fail) == [.repliesFailing(bot, .lateReply)])
     }
 
     @Test(arguments: [(DeliveryFailure.status(500), true), (.status(502), false), (.noConnection, false)])
@@ -125,12 +125,12 @@ import Testing
             watch.noteRejection(.wrongSignature, of: crm.app, at: now)
         }
         var interrupted = watch
-        interrupted.noteGenuinePush(for: crm.app)
+        interrupted.noteVerifiedPush(for: crm.app)
         interrupted.noteRejection(.wrongKey, of: crm.app, at: now)
         watch.noteRejection(.wrongKey, of: crm.app, at: now)
 
         #expect(interrupted.alarms(on: node, at: now) == [])
-        #expect(watch.alarms(on: node, at: now) == [.pushesRefused(crm.app, at: node, .wrongKey)])
+        #expect(watch.alarms(on: node, at: now) == [.pushesRejected(crm.app, at: node, .wrongKey)])
         #expect(watch.alarms(on: node, at: now + 3601) == [])
     }
 }

@@ -154,7 +154,7 @@ import Testing
             try await TestServer.with(Self.configuration(node: "public: '127.0.0.1:\(port)'")) { node in
                 let publicNode = TestServer(
                     server: node.server,
-                    provider: node.provider,
+                    fake: node.fake,
                     log: node.log,
                     port: port,
                     services: node.services
@@ -162,7 +162,7 @@ import Testing
                 try await eventually("it listens") { (try? await publicNode.get("/livez"))?.status == 200 }
 
                 // The handler of `/livez` has read the state.
-                let handlersLoop = try #require(node.provider.with { $0.readersEventLoop })
+                let handlersLoop = try #require(node.fake.with { $0.readersEventLoop })
                 #expect(!MultiThreadedEventLoopGroup.singleton.makeIterator().contains { $0 === handlersLoop })
 
                 #expect(try await publicNode.get(check).body == "42")
@@ -186,7 +186,7 @@ import Testing
         age: Int = 0
     ) async throws -> Reply {
         let cipher = try #require(CallbackCipher(aesKey: Secret(aesKey)))
-        let ciphertext = cipher.seal(Array(message.utf8), for: receiver, random: Crypto.randomBytes(16))
+        let ciphertext = cipher.encrypt(Array(message.utf8), for: receiver, random: Crypto.randomBytes(16))
         let timestamp = Int(Date.now.timeIntervalSince1970) - age
         let signature = Crypto.sha1([token, "\(timestamp)", "1", ciphertext].sorted().joined().utf8).hex
         let target = "/callback/\(appid)?timestamp=\(timestamp)&nonce=1&msg_signature=\(signature)"

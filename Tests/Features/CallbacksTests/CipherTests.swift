@@ -10,8 +10,8 @@ import Testing
         let cipher = try #require(CallbackCipher(aesKey: Secret(vector.aesKey)))
         let message = Array(vector.message.utf8)
 
-        #expect(cipher.seal(message, for: vector.receiver, random: Array(vector.random.utf8)) == vector.ciphertext)
-        #expect(cipher.open(vector.ciphertext) == .init(message: message, receiver: Array(vector.receiver.utf8)))
+        #expect(cipher.encrypt(message, for: vector.receiver, random: Array(vector.random.utf8)) == vector.ciphertext)
+        #expect(cipher.decrypt(vector.ciphertext) == .init(message: message, receiver: Array(vector.receiver.utf8)))
     }
 
     @Test func `a reply is signed the same way as a push`() {
@@ -36,13 +36,13 @@ import Testing
         let zeros = [UInt8](repeating: 0, count: 16)
         let ciphertext = Crypto.encryptCBC(zeros + length + padding, key: zeros + zeros, iv: zeros)
 
-        #expect(cipher.open(Data(ciphertext).base64EncodedString()) == nil)
+        #expect(cipher.decrypt(Data(ciphertext).base64EncodedString()) == nil)
     }
 
     @Test(arguments: ["", "AAAA", "not Base64", "=", "AAAAAAAAAAAAAAAAAAAAAA=="])
     func `decryption fails on malformed ciphertext`(text: String) throws {
         let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weChatKey)))
 
-        #expect(cipher.open(text) == nil)
+        #expect(cipher.decrypt(text) == nil)
     }
 }

@@ -26,7 +26,7 @@ import Testing
                 queue: queue,
                 keyring: Keyring(Secret("secret")),
                 maxDeliveries: 4 * slots,
-                logger: LogBook().logger
+                logger: LogRecorder().logger
             )
             let role = EventBroker.Role(leader: nil, isDraining: true, isStoreWorking: true)
             async let _: Void = broker.run(role: { role }, alarms: AlarmBoard())

@@ -54,7 +54,7 @@ func withRedisStore(acl: [String] = [], _ body: (RedisStore, RedisServer) async 
             cluster: "prod",
             route: .address(endpoint),
             keyring: Keyring(Secret("secret")),
-            logger: LogBook().logger
+            logger: LogRecorder().logger
         )
         try await body(store, server)
         await store.close()

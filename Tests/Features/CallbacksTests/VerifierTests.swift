@@ -44,10 +44,10 @@ private struct Push {
         String(utf8: try verifier().message(inPush: Array(body.utf8), query: parameters, unixSeconds: now))
     }
 
-    func answer(toCheckWith echo: String) throws -> String {
+    func response(toCheckWith echo: String) throws -> String {
         var check = self
         check.query += "&echostr=" + echo.percentEncoded()
-        return String(utf8: try verifier().answer(toCheck: check.parameters))
+        return String(utf8: try verifier().response(toCheck: check.parameters))
     }
 
     func with(_ change: (inout Push) -> Void) -> Push {
@@ -76,34 +76,36 @@ private struct Push {
         let query = "timestamp=1714036504&nonce=1514711492&signature=f464b24fc39322e44b38aa78f5edd27bd1441696"
         let check = Push(aesKey: aesKey, query: query)
 
-        #expect(try check.answer(toCheckWith: "4375120948345356249") == "4375120948345356249")
-        #expect(throws: CallbackRejection.wrongSignature) { try check.with { $0.token = "B" }.answer(toCheckWith: "1") }
+        #expect(try check.response(toCheckWith: "4375120948345356249") == "4375120948345356249")
+        #expect(throws: CallbackRejection.wrongSignature) {
+            try check.with { $0.token = "B" }.response(toCheckWith: "1")
+        }
     }
 
     @Test func `WeCom's echo string is decrypted`() throws {
         let query = "timestamp=1409659589&nonce=263014780&msg_signature=5c45ff5e21c57e6ad56bac8758b79b1d9ac89fd3"
         let check = Push.weCom.with { $0.query = query }
 
-        #expect(try check.answer(toCheckWith: Vector.weComCheck.ciphertext) == "1616140317555161061")
+        #expect(try check.response(toCheckWith: Vector.weComCheck.ciphertext) == "1616140317555161061")
     }
 
     @Test func `a smart robot is recognized by its empty receiver`() throws {
         let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weComKey)))
-        let echo = cipher.seal(Array("42".utf8), for: "", random: Array("0123456789abcdef".utf8))
+        let echo = cipher.encrypt(Array("42".utf8), for: "", random: Array("0123456789abcdef".utf8))
         let signature = CallbackKeys(token: Push.weCom.token).signature(of: ["1", "2", echo])
         let check = Push.weCom.with { $0.query = "timestamp=1&nonce=2&msg_signature=\(signature)" }
 
-        #expect(throws: CallbackRejection.noReceiver) { try check.answer(toCheckWith: echo) }
+        #expect(throws: CallbackRejection.noReceiver) { try check.response(toCheckWith: echo) }
     }
 
     @Test func `URL verification cannot be used to decrypt a captured push`() throws {
         let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weComKey)))
         let message = Array("<xml><Content>confidential</Content></xml>".utf8)
-        let ciphertext = cipher.seal(message, for: Push.weCom.receiver, random: Array("0123456789abcdef".utf8))
+        let ciphertext = cipher.encrypt(message, for: Push.weCom.receiver, random: Array("0123456789abcdef".utf8))
         let signature = CallbackKeys(token: Push.weCom.token).signature(of: ["1", "2", ciphertext])
         let replay = Push.weCom.with { $0.query = "timestamp=1&nonce=2&msg_signature=\(signature)" }
 
-        #expect(throws: CallbackRejection.malformed) { try replay.answer(toCheckWith: ciphertext) }
+        #expect(throws: CallbackRejection.malformed) { try replay.response(toCheckWith: ciphertext) }
     }
 
     // MARK: Pushes
@@ -135,7 +137,9 @@ private struct Push {
     }
 
     @Test func `an app with an AES key rejects plaintext pushes`() {
-        #expect(throws: CallbackRejection.notSealed) { try Push.plain.with { $0.aesKey = Vector.weChatKey }.message() }
+        #expect(throws: CallbackRejection.notEncrypted) {
+            try Push.plain.with { $0.aesKey = Vector.weChatKey }.message()
+        }
     }
 
     @Test(arguments: [(isPlain: false, age: 4 * 3600), (false, -300), (true, 300), (true, -300)])

@@ -36,7 +36,7 @@ import Testing
     func `concerns are grouped and sorted by severity`(isLeader: Bool) async throws {
         try await TestServer.with { node in
             if !isLeader {
-                node.provider.with { $0.snapshot.node.holder?.incarnation += 1 }
+                node.fake.with { $0.snapshot.node.holder?.incarnation += 1 }
             }
             #expect(try await node.status().level == .healthy)
 
@@ -99,7 +99,7 @@ import Testing
 
     @Test func `responses stay small when ten thousand apps fail`() async throws {
         try await TestServer.with { node in
-            node.provider.replaceApps(count: 10_000)
+            node.fake.replaceApps(count: 10_000)
             let status = try await node.status("limit=25")
             #expect(status.problems.map(\.apps.count) == [5])
             #expect(status.problems.map(\.appCount) == [10_000])
@@ -148,7 +148,7 @@ import Testing
         var entry = HistoryEntry(.forcedRefresh(client: "admin"))
         entry.app = CredentialID(AppID("wx1"))
         try await TestServer.with { node in
-            node.provider.with { $0.history = History(rotations: [entry]) }
+            node.fake.with { $0.history = History(rotations: [entry]) }
             let reply = try await node.get("/history", key: "watcher-key", headers: ["Accept-Language: zh"])
             #expect(reply.body.contains(#""name":"商城""#))
             #expect(reply.body.contains(entry.event.message.text(in: .chinese)))

@@ -70,10 +70,10 @@ import Testing
     func `a download that is not marked as a file raises no alarm`(path: String) async throws {
         let file = #"{"errcode":40164,"errmsg":"203.0.113.66"}"#
         let response = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n\r\n" + file
-        try await TestServer.withScriptedWeChat(clients: bot, answering: { _ in response }) { node, _ in
+        try await TestServer.withScriptedWeChat(clients: bot, responding: { _ in response }) { node, _ in
             let reply = try await node.get(path, key: "bot-key")
             #expect(reply.errcode == 40164)
-            #expect(node.provider.addressRejections.isEmpty)
+            #expect(node.fake.addressRejections.isEmpty)
         }
     }
 

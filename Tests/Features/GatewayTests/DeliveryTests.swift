@@ -37,14 +37,14 @@ import WeChatSimulator
             #expect(try await attemptCount(under: .status(502), at: node, wechat) == 1)
             #expect(try await attemptCount(under: .error(42001), at: node, wechat) == 2)
 
-            node.provider.answerThatTokenIsStillValid(of: "wx1")
+            node.fake.respondThatTokenIsStillValid(of: "wx1")
             #expect(try await attemptCount(under: .error(40001), at: node, wechat) == 1)
         }
     }
 
     @Test func `a call is not sent if a reload has just switched the app's account`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
-            node.provider.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
+            node.fake.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
 
             let reply = try await node.sendMessage()
 
@@ -55,13 +55,13 @@ import WeChatSimulator
 
     @Test func `a call is not retried if a reload has just switched the app's account`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
-            node.provider.holdRefreshes()
+            node.fake.holdRefreshes()
             async let attempts = attemptCount(under: .error(40001), at: node, wechat)
-            try await node.provider.waitForRefreshRequest()
+            try await node.fake.waitForRefreshRequest()
 
-            node.provider.setToken("token-of-another-account", of: "wx1")
-            node.provider.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
-            node.provider.releaseRefreshes()
+            node.fake.setToken("token-of-another-account", of: "wx1")
+            node.fake.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
+            node.fake.releaseRefreshes()
 
             #expect(try await attempts == 1)
         }
@@ -184,13 +184,13 @@ import WeChatSimulator
         at node: TestServer,
         _ wechat: SimulatorServer
     ) async throws -> String {
-        node.provider.setToken("dead-token", of: "wx1")
-        node.provider.holdRefreshes()
+        node.fake.setToken("dead-token", of: "wx1")
+        node.fake.holdRefreshes()
         async let response = node.upload(file, isChunked: isChunked)
 
-        try await node.provider.waitForRefreshRequest()
-        node.provider.setToken(try #require(wechat.token(of: "wx1")), of: "wx1")
-        node.provider.releaseRefreshes()
+        try await node.fake.waitForRefreshRequest()
+        node.fake.setToken(try #require(wechat.token(of: "wx1")), of: "wx1")
+        node.fake.releaseRefreshes()
         return try await response
     }
 

@@ -52,7 +52,7 @@ import WeChatSimulator
         try await TestServer.withSimulatorAndToken { node, wechat in
             let realToken = try #require(wechat.token(of: "wx1"))
             let otherCluster = Keyring(Secret("other"))
-            let expiredPass = try forgePass(at: node, expiry: 1, keyring: node.provider.keyring)
+            let expiredPass = try forgePass(at: node, expiry: 1, keyring: node.fake.keyring)
             let foreignPass = try forgePass(at: node, expiry: .max, keyring: otherCluster)
             let passOfWide = try await node.pass(of: "wide")
             let errcodeByCredential = [
@@ -130,12 +130,12 @@ import WeChatSimulator
             var configuration = node.server.resources.directory.value.configuration
             let bot = try #require(configuration.clients.firstIndex { $0.id == "bot" })
             configuration.clients[bot].keys += Client(defaultKey: Secret("new-key")).keys
-            node.provider.reload(configuration)
+            node.fake.reload(configuration)
             let passOfOldKey = try await node.pass(of: "bot")
             let passOfNewKey = try await node.pass(of: "new")
 
             configuration.clients[bot].keys.removeFirst()
-            node.provider.reload(configuration)
+            node.fake.reload(configuration)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(passOfOldKey)").errcode == 42001)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(passOfNewKey)")["method"] == "GET")
         }
@@ -144,7 +144,7 @@ import WeChatSimulator
     @Test func `a token prefix that an error page echoes is masked`() async throws {
         let page = "HTTP/1.1 404 Not Found\r\nContent-Length: 18\r\n\r\n=0123456789abcdef."
         try await TestServer.withDeafWeChat(sending: page) { node in
-            node.provider.setToken("0123456789abcdefghij", of: "wx1")
+            node.fake.setToken("0123456789abcdefghij", of: "wx1")
             let reply = try await node.sendMessage()
             #expect(reply.body == "=****************.")
         }
@@ -165,10 +165,10 @@ import WeChatSimulator
         try await TestServer.withSimulatorAndToken { node, wechat in
             wechat.arm(SimulatedFault(.body(rejection), endpoint: .message, times: 1))
             #expect(try await node.sendMessage().errcode == 60020)
-            #expect(node.provider.addressRejections[AppID("wx1")]?.weChatError?.address?.text == "203.0.113.7")
+            #expect(node.fake.addressRejections[AppID("wx1")]?.weChatError?.address?.text == "203.0.113.7")
 
             _ = try await node.sendMessage()
-            #expect(node.provider.addressRejections.isEmpty)
+            #expect(node.fake.addressRejections.isEmpty)
         }
     }
 

@@ -32,7 +32,7 @@ import WeChatSimulator
                 #expect(try await node.get(userInfo).errcode == 40001)
             }
             #expect(wechat.calls.map(\.credential) == Array(repeating: "of-a-user", count: 5))
-            #expect(node.provider.refreshRequests.isEmpty)
+            #expect(node.fake.refreshRequests.isEmpty)
         }
     }
 

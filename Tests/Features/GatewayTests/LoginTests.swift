@@ -36,11 +36,11 @@ import WeChatSimulator
 
     @Test func `a login succeeds even if the node has no token`() async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat throws in
-            node.provider.changeCredential("wx1") { $0.credential = nil }
+            node.fake.changeCredential("wx1") { $0.credential = nil }
             let code = wechat.issueCode(for: "wx1", openid: "alice")
             #expect(try await node.get(login(code: code))["openid"] == "alice")
             #expect(try await node.get(login(code: code)).errcode == 40163)
-            #expect(node.provider.refreshRequests.isEmpty)
+            #expect(node.fake.refreshRequests.isEmpty)
         }
     }
 
@@ -138,7 +138,7 @@ import WeChatSimulator
             #expect(wechat.arrivals(of: code) == 1)
             let hasNoResponse = [.resetAfter, .truncated].contains(fault)
             #expect((reply.status == 504) == hasNoResponse)
-            #expect(node.provider.refreshRequests.isEmpty)
+            #expect(node.fake.refreshRequests.isEmpty)
         }
     }
 
@@ -181,7 +181,7 @@ import WeChatSimulator
                 .replacing("MIDDLE", with: middleOfSecret)
                 .replacing("PADDING", with: String(repeating: " ", count: 200_000))
         }
-        try await TestServer.withScriptedWeChat(clients: clients, answering: script) { node, wechat in
+        try await TestServer.withScriptedWeChat(clients: clients, responding: script) { node, wechat in
             let reply = try await node.get(login())
             #expect(wechat.targets.count == 1)
             #expect(reply.errcode != -1)
@@ -194,7 +194,7 @@ import WeChatSimulator
     func `an escaped echo of the AppSecret is not forwarded`(escape: String) async throws {
         let echo = appSecret.utf8.map { escape + [$0].hex }.joined()
         let response = "HTTP/1.1 200 OK\r\n\r\n" + #"{"errcode":40066,"errmsg":"\#(echo)"}"#
-        try await TestServer.withScriptedWeChat(clients: clients, answering: { _ in response }) { node, _ in
+        try await TestServer.withScriptedWeChat(clients: clients, responding: { _ in response }) { node, _ in
             let reply = try await node.get(login())
             #expect(!reply.body.contains(echo))
             #expect(reply.statusLine.hasSuffix("502 Bad Gateway"))
@@ -205,10 +205,10 @@ import WeChatSimulator
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             wechat.arm(SimulatedFault(.error(40164), times: 1))
             _ = try await node.get(login())
-            #expect(!node.provider.addressRejections.isEmpty)
+            #expect(!node.fake.addressRejections.isEmpty)
 
             _ = try await node.get(login(code: wechat.issueCode(for: "wx1")))
-            #expect(node.provider.addressRejections.isEmpty)
+            #expect(node.fake.addressRejections.isEmpty)
         }
     }
 
@@ -219,7 +219,7 @@ import WeChatSimulator
             _ = try await node.post("/cgi-bin/message/send?access_token=bot-key", "{}")
 
             _ = try await node.get(login(code: wechat.issueCode(for: "wx1")))
-            #expect(!node.provider.addressRejections.isEmpty)
+            #expect(!node.fake.addressRejections.isEmpty)
         }
     }
 }

@@ -18,7 +18,7 @@ struct SimulatorServerTests {
 
     @Test func `a call whose response is lost ends when the client disconnects`() async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
-            wechat.arm(SimulatedFault(.lostAnswer, times: 1))
+            wechat.arm(SimulatedFault(.lostResponse, times: 1))
             let firstCaller = Task { try await wechat.get(classicPath) }
             while wechat.token(of: "shop") == nil {
                 try await Task.sleep(for: .milliseconds(10))

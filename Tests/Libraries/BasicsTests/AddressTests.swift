@@ -51,7 +51,7 @@ struct AddressTests {
     }
 
     @Test func `a cached address survives a DNS timeout, but not an unknown-host error`() async throws {
-        let answers = Mutex<[HostNames.Answer]>([.success(["10.0.0.1"]), .failure(.noAnswer), .failure(.unknown)])
+        let answers = Mutex<[HostNames.Answer]>([.success(["10.0.0.1"]), .failure(.noResponse), .failure(.unknown)])
         let names = HostNames { _ in answers.withLock { $0.removeFirst() } }
 
         let afterAnswer = try await names.addresses(of: "redis", within: .seconds(60))

@@ -6,14 +6,14 @@ import Testing
 @testable import Localization
 @testable import NodeFixtures
 
-/// Tests `AlarmBook` directly, because its behaviour spans hours.
-@Suite struct AlarmBookTests {
+/// Tests `AlarmTracker` directly, because its behaviour spans hours.
+@Suite struct AlarmTrackerTests {
     private let noToken = ClusterAlarm.noToken(shopToken, nil)
     private let stopped = ClusterAlarm.stopped(
         shopToken,
-        FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125))
+        FetchFailure(rejectedWith: WeChatError(.wrongSecret, errcode: 40125))
     )
-    private let busy = ClusterAlarm.failing(shopToken, FetchFailure(refusedWith: WeChatError(.busy, errcode: -1)))
+    private let busy = ClusterAlarm.failing(shopToken, FetchFailure(rejectedWith: WeChatError(.busy, errcode: -1)))
 
     // MARK: Raising and clearing
 
@@ -74,9 +74,9 @@ import Testing
     }
 
     @Test func `a Redis rejection is raised again for a new reason, but not for a new command`() {
-        let first = ClusterAlarm.storeRefuses(.redis(.noPermission, command: "HSET"))
-        let otherCommand = ClusterAlarm.storeRefuses(.redis(.noPermission, command: "ZADD"))
-        let otherReason = ClusterAlarm.storeRefuses(.redis(.outOfMemory))
+        let first = ClusterAlarm.storeRejecting(.redis(.noPermission, command: "HSET"))
+        let otherCommand = ClusterAlarm.storeRejecting(.redis(.noPermission, command: "ZADD"))
+        let otherReason = ClusterAlarm.storeRejecting(.redis(.outOfMemory))
 
         let afterOtherCommand = messages(about: first, replacedBy: otherCommand)
         let afterOtherReason = messages(about: first, replacedBy: otherReason)
@@ -145,7 +145,7 @@ import Testing
             let app = AppID("wx\(number)")
             var error = WeChatError(.busy, errcode: -1, app: app)
             error.requestID = Excerpt("\(number)")
-            return ClusterAlarm.failing(CredentialID(app), FetchFailure(refusedWith: error))
+            return ClusterAlarm.failing(CredentialID(app), FetchFailure(rejectedWith: error))
         }
 
         let sent = messages(until: 400) { second in
@@ -164,7 +164,7 @@ import Testing
         Alarm(Message(code: kind, severity: .warning, summary: Localized(verbatim: kind)), isUrgent: isUrgent)
     }
 
-    /// Polls an `AlarmBook` every five seconds, and returns "SECOND STATE KIND" for each report that is due.
+    /// Polls an `AlarmTracker` every five seconds, and returns "SECOND STATE KIND" for each report that is due.
     /// - Parameters:
     ///   - end: The second at which to stop.
     ///   - following: The seconds in which another node leads, and so owns the alarms.
@@ -178,7 +178,7 @@ import Testing
         alarms: (_ second: Int) -> [ClusterAlarm] = { _ in [] },
         posted: (_ second: Int) -> [Alarm] = { _ in [] }
     ) -> [String] {
-        var book = AlarmBook()
+        var tracker = AlarmTracker()
         var messages: [String] = []
 
         for second in stride(from: 0, to: end, by: 5) {
@@ -186,16 +186,16 @@ import Testing
             let current = alarms(second).described + posted(second)
             let reports =
                 if following.contains(second) {
-                    book.due([], unowned: current, at: now)
+                    tracker.due([], unowned: current, at: now)
                 } else {
-                    book.due(current, unowned: [], at: now)
+                    tracker.due(current, unowned: [], at: now)
                 }
             guard !reports.isEmpty else { continue }
 
             if second < failingBefore {
-                book.noteFailed(reports, at: now)
+                tracker.noteFailed(reports, at: now)
             } else {
-                book.noteSent(reports, at: now)
+                tracker.noteSent(reports, at: now)
             }
             messages += reports.map { "\(second) \($0.state) \($0.kind)" }
         }

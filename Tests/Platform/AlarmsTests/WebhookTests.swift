@@ -37,18 +37,18 @@ import Testing
         let formatter = try makeWebhook("language: en").formatter
         let alarms = appIDs(count: appCount).map { app in
             let error = WeChatError(.quotaExhausted, errcode: 45009, app: app)
-            return ClusterAlarm.stopped(CredentialID(app), FetchFailure(refusedWith: error))
+            return ClusterAlarm.stopped(CredentialID(app), FetchFailure(rejectedWith: error))
         }
-        var book = AlarmBook()
+        var tracker = AlarmTracker()
 
-        let due = book.due(alarms.described, unowned: [], at: .origin)
+        let due = tracker.due(alarms.described, unowned: [], at: .origin)
 
         #expect(formatter.text(of: formatter.batch(from: due)).contains(command))
     }
 
     @Test func `a failed fetch is not listed next to the missing token that it causes`() throws {
         let formatter = try makeWebhook("language: en").formatter
-        let failure = FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125))
+        let failure = FetchFailure(rejectedWith: WeChatError(.wrongSecret, errcode: 40125))
         let alarms: [ClusterAlarm] = [.stopped(shopToken, failure), .noToken(shopToken, failure)]
         let reports = AlarmReport.reports(of: alarms.described, in: .raised)
 

@@ -39,7 +39,7 @@ import Testing
     /// The argument is an index, because a test's arguments are printed in full.
     @Test(arguments: inputs.indices)
     func `hostile input gets short printable errors`(index: Int) {
-        let found = mistakes(Self.inputs[index])
+        let found = errors(Self.inputs[index])
 
         #expect(!found.isEmpty)
         for problem in found {
@@ -66,7 +66,7 @@ import Testing
 
         for key in try documentedKeys() where !key.hasPrefix("WXKEEPER_") {
             for value in values {
-                let found = mistakes(yaml(setting: key, to: value), ["GIVEN": secret])
+                let found = errors(yaml(setting: key, to: value), ["GIVEN": secret])
                 let texts = found.flatMap { [$0.text(in: .english), $0.text(in: .chinese)] }
                 #expect(!texts.joined().contains(secret.prefix(8)), "\(key): \(value)")
             }

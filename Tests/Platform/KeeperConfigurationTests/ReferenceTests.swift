@@ -31,7 +31,7 @@ import Testing
 
         for block in blocks where block.hasPrefix("yaml\n") {
             let example = String(block.trimmingPrefix("yaml\n"))
-            for problem in mistakes(example, ["REDIS_PASSWORD": "p"]) {
+            for problem in errors(example, ["REDIS_PASSWORD": "p"]) {
                 let isShortenedDigest = problem.keyPath.hasSuffix(".sha256")
                 let isMissingFile = problem.description.contains("cannot read the file")
                 #expect(isShortenedDigest || isMissingFile, "\(problem)")

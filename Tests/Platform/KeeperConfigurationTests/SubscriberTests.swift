@@ -39,7 +39,7 @@ import Testing
         ("{ id: a, url: 'http://a', replies: true }, { id: b, url: 'http://b', replies: only }", "[1].replies"),
     ])
     func `an error is reported with its key path`(subscribers: String, place: String) {
-        #expect(mistakes(yaml(subscribers)).map(\.keyPath) == ["apps[0].callback.subscribers" + place])
+        #expect(errors(yaml(subscribers)).map(\.keyPath) == ["apps[0].callback.subscribers" + place])
     }
 
     @Test(arguments: [

@@ -21,7 +21,7 @@ func read(
 }
 
 /// The errors that `read` finds, or an empty array for a valid configuration.
-func mistakes(_ yaml: String, _ variables: [String: String] = [:], in folder: String = ".") -> [Problem] {
+func errors(_ yaml: String, _ variables: [String: String] = [:], in folder: String = ".") -> [Problem] {
     do {
         _ = try read(yaml, variables, in: folder)
         return []

@@ -15,7 +15,7 @@ import Testing
               drain: 5s
             """
 
-        let found = mistakes(yaml, ["WXKEEPER_LISTEN": "2130"])
+        let found = errors(yaml, ["WXKEEPER_LISTEN": "2130"])
 
         try #require(found.map(\.line) == [2, 3, 5, 6, 7, nil])
         let misspelling = """
@@ -27,11 +27,11 @@ import Testing
     }
 
     @Test func `an empty cluster section does not fall back to a single node`() {
-        #expect(mistakes("cluster:").map(\.keyPath) == ["cluster.redis", "cluster.secret"])
+        #expect(errors("cluster:").map(\.keyPath) == ["cluster.redis", "cluster.secret"])
     }
 
     @Test func `an empty TLS section does not fall back to plain HTTP`() {
-        #expect(mistakes("node: { tls: }").map(\.keyPath).contains("node.tls.certificate"))
+        #expect(errors("node: { tls: }").map(\.keyPath).contains("node.tls.certificate"))
     }
 
     @Test(arguments: [
@@ -48,7 +48,7 @@ import Testing
         ("alarms: { webhook: { value: 'https://h' }, secret: { env: S } }", "dingtalk"),
     ])
     func `an error in a section is reported once`(yaml: String, explanation: String) {
-        expectOne(mistakes(yaml), saying: explanation)
+        expectOne(errors(yaml), saying: explanation)
     }
 
     @Test(arguments: [
@@ -71,7 +71,7 @@ import Testing
         ("apps: [{ appid: wx\u{212A}, secret: { env: S } }]", "letters"),
     ])
     func `an error in an app is reported once`(yaml: String, explanation: String) {
-        expectOne(mistakes(yaml), saying: explanation)
+        expectOne(errors(yaml), saying: explanation)
     }
 
     @Test(arguments: [
@@ -81,7 +81,7 @@ import Testing
         ("{ file: /dev/zero }", "too large"),
     ])
     func `an error in a secret is reported once`(secret: String, explanation: String) {
-        expectOne(mistakes("apps: [{ appid: wx2, secret: \(secret) }]"), saying: explanation)
+        expectOne(errors("apps: [{ appid: wx2, secret: \(secret) }]"), saying: explanation)
     }
 
     @Test(arguments: [
@@ -95,7 +95,7 @@ import Testing
         ("clients: [{ id: a, key: { env: S, until: 2027-02-30 }, apps: all }]", "a date"),
     ])
     func `an error in a client is reported once`(yaml: String, explanation: String) {
-        expectOne(mistakes(yaml), saying: explanation)
+        expectOne(errors(yaml), saying: explanation)
     }
 
     @Test(arguments: [
@@ -111,7 +111,7 @@ import Testing
         ("clients: [{ id: a, key: { env: S, until: }, apps: all }]", "a date"),
     ])
     func `a blank value does not lift a restriction`(yaml: String, explanation: String) {
-        expectOne(mistakes(yaml), saying: explanation)
+        expectOne(errors(yaml), saying: explanation)
     }
 
     @Test(arguments: [
@@ -123,7 +123,7 @@ import Testing
         ("node:\n  id: a\u{200B}", "U+200B"),
     ])
     func `full-width and invisible characters are reported`(yaml: String, character: String) {
-        let found = mistakes(yaml).filter { $0.description.contains("full-width") }
+        let found = errors(yaml).filter { $0.description.contains("full-width") }
 
         expectOne(found, saying: character)
         #expect(found.first?.line == 2)

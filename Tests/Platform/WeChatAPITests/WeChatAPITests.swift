@@ -36,7 +36,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
             for type in ticketTypes {
                 let outcome = await api.fetch(app, .ticket(type, with: token), before: later)
                 let ticket = try #require(wechat.ticket(of: app.id.rawValue, type: type))
-                #expect(outcome == .issued(token: Token(ticket), life: .seconds(7200)))
+                #expect(outcome == .issued(token: Token(ticket), lifetime: .seconds(7200)))
             }
             #expect(wechat.connections == wechat.calls.count)
         }
@@ -173,12 +173,12 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
 
     @Test(arguments: [40001, 40014, 42001])
     func `three errcodes mean that a token is dead`(errcode: Int) async throws {
-        #expect(try await probe(answeredWith: errcode) == .dead(errcode: errcode))
+        #expect(try await probe(respondingWith: errcode) == .dead(errcode: errcode))
     }
 
     @Test(arguments: [-1, 40164, 45009, 48001])
     func `other errcodes do not mean that a token is dead`(errcode: Int) async throws {
-        #expect(try await probe(answeredWith: errcode) != .dead(errcode: errcode))
+        #expect(try await probe(respondingWith: errcode) != .dead(errcode: errcode))
     }
 
     // MARK: Helpers
@@ -212,12 +212,12 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.body(#"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"#), endpoint: .token))
             let outcome = try await makeAPI(wechat.url).fetch(shop, .classic, before: later)
-            guard case .refused(let rejection) = outcome else { throw LabError("not refused: \(outcome)") }
+            guard case .rejected(let rejection) = outcome else { throw LabError("not refused: \(outcome)") }
             return rejection
         }
     }
 
-    private func probe(answeredWith errcode: Int) async throws -> ProbeOutcome {
+    private func probe(respondingWith errcode: Int) async throws -> ProbeOutcome {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.error(errcode), endpoint: .domainIP))
             return try await makeAPI(wechat.url).probe(shop, Token("token"), before: later)
@@ -228,7 +228,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
 /// A `CallOutcome` without the values that vary between calls.
 private enum Rotation: Equatable {
     case issued
-    case refused
+    case rejected
     case notSent(code: String)
     case unknown
     case late
@@ -239,7 +239,7 @@ extension WeChatAPI {
     fileprivate func rotate(before deadline: ContinuousClock.Instant = later) async -> Rotation {
         switch await fetch(shop, .classic, before: deadline) {
         case .issued: .issued
-        case .refused: .refused
+        case .rejected: .rejected
         case .notSent(let failure): .notSent(code: failure.message.code)
         case .unknown(_, let isLate): isLate ? .late : .unknown
         }

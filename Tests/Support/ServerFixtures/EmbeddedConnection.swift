@@ -24,12 +24,12 @@ final class EmbeddedConnection {
     /// Runs `body` with a server that has this configuration and does not listen.
     static func withServer(_ yaml: String = TestConfiguration.standard, _ body: (KeeperServer) throws -> Void) throws {
         let configuration = try Configuration(yaml: yaml)
-        let provider = FakeNode(configuration)
+        let fake = FakeNode(configuration)
         let server = try KeeperServer(
-            node: provider,
+            node: fake,
             traffic: Traffic(configuration),
-            broker: EventBroker(directory: provider.directory),
-            logger: LogBook().logger
+            broker: EventBroker(directory: fake.directory),
+            logger: LogRecorder().logger
         )
         try body(server)
     }

@@ -13,7 +13,7 @@ extension EventBroker {
             queue: nil,
             keyring: Keyring(Secret("secret")),
             maxDeliveries: 16,
-            logger: LogBook().logger
+            logger: LogRecorder().logger
         )
     }
 }

@@ -18,7 +18,7 @@ final class FakeNode: NodeAPI {
         var snapshot: Snapshot
         var now = Instant.seconds(100)
         /// The result of `refresh`, or nil to have it append `-new` to a token that is still current.
-        var refreshAnswer: RefreshResponse?
+        var refreshResponse: RefreshResponse?
         /// While this is true, `refresh` does not return.
         var isHoldingRefreshes = false
         var refreshRequests: [RefreshRequest] = []
@@ -92,7 +92,7 @@ final class FakeNode: NodeAPI {
                 token: Token(token),
                 fingerprint: keyring.fingerprint(of: Token(token)),
                 earlier: [],
-                life: .seconds(7200),
+                lifetime: .seconds(7200),
                 fetchedAt: .origin,
                 expiresAt: .seconds(3700),
                 tokenType: state.spec.tokenType,
@@ -112,10 +112,10 @@ final class FakeNode: NodeAPI {
     }
 
     /// Makes every later report return the app's current token, marked as still valid.
-    func answerThatTokenIsStillValid(of id: String) {
+    func respondThatTokenIsStillValid(of id: String) {
         with { state in
             guard let credential = state.snapshot.credentials[CredentialID(parsing: id)]?.credential else { return }
-            state.refreshAnswer = .token(
+            state.refreshResponse = .token(
                 .init(credential: credential, time: .origin, isRefreshed: false, isStillValid: true)
             )
         }
@@ -160,7 +160,7 @@ final class FakeNode: NodeAPI {
         guard let credential = snapshot.credentials[id] else { return .unknownApp }
         if let reading = credential.reading(staleAt: state.staleAt, at: now) { return .token(reading) }
         let wait = credential.nextAttempt.map { $0 - now } ?? .seconds(1)
-        return .missing(credential.lastFailure.map(Obstacle.fetchFailed), retryAfter: wait)
+        return .missing(credential.lastFailure.map(Unavailability.fetchFailed), retryAfter: wait)
     }
 
     func fingerprint(of token: Token) -> Fingerprint {
@@ -175,7 +175,7 @@ final class FakeNode: NodeAPI {
     func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse {
         with { $0.refreshRequests.append(request) }
         try? await eventually("the test releases the refresh") { with { !$0.isHoldingRefreshes } }
-        if let answer = with({ $0.refreshAnswer }) { return answer }
+        if let response = with({ $0.refreshResponse }) { return response }
 
         let id = request.credentialID
         guard case .token(let old) = read(id) else { return .unknownApp }

@@ -8,7 +8,7 @@ import TestSupport
 
 /// The client side of a real connection, which closes on deinit.
 final class TestConnection: Sendable {
-    enum Manner {
+    enum Options {
         /// Reads everything, and closes when the server does.
         case usual
         /// Keeps sending after the server half-closes, with a small send buffer.
@@ -23,9 +23,10 @@ final class TestConnection: Sendable {
     /// - Parameters:
     ///   - certificate: the path of the server's certificate, or nil for plain HTTP.
     ///   - address: one of the loopback addresses.
-    init(port: Int, trusting certificate: String?, manner: Manner = .usual, from address: String? = nil) async throws {
+    init(port: Int, trusting certificate: String?, options: Options = .usual, from address: String? = nil) async throws
+    {
         var bootstrap = ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup).connectTimeout(.seconds(60))
-        switch manner {
+        switch options {
         case .usual:
             break
         case .uploading:

@@ -15,8 +15,8 @@ extension TestServer {
         var error = WeChatError(.addressRejected, errcode: 40_164, app: AppID(id))
         error.address = Excerpt(address)
         error.requestID = Excerpt(id)
-        provider.changeCredential(id) { state in
-            state.lastFailure = FetchFailure(refusedWith: error)
+        fake.changeCredential(id) { state in
+            state.lastFailure = FetchFailure(rejectedWith: error)
             if losingToken {
                 state.credential = nil
             }

@@ -9,7 +9,7 @@ extension TestServer {
     /// Runs `body` with a node that records its traffic, in front of a scripted WeChat.
     static func withRecording(
         clients: String = TestConfiguration.gatewayClients,
-        answering script: @escaping ScriptedWeChat.Script = ScriptedWeChat.success,
+        responding script: @escaping ScriptedWeChat.Script = ScriptedWeChat.success,
         _ body: (TestServer) async throws -> Void
     ) async throws {
         try await ScriptedWeChat(script).run { url in

@@ -33,7 +33,7 @@ extension TestServer {
             let configuration = node.server.resources.directory.value.configuration
             let api = WeChatAPI(WeChatRoute(configuration))
             _ = await api.fetch(configuration.apps[0], .stable, before: .now + .seconds(60))
-            node.provider.setToken(try #require(wechat.token(of: "wx1")), of: "wx1")
+            node.fake.setToken(try #require(wechat.token(of: "wx1")), of: "wx1")
             try await body(node, wechat)
         }
     }
@@ -41,7 +41,7 @@ extension TestServer {
     static func withScriptedWeChat(
         clients: String = TestConfiguration.gatewayClients,
         limits: ConnectionLimits = ConnectionLimits(),
-        answering script: @escaping ScriptedWeChat.Script = ScriptedWeChat.success,
+        responding script: @escaping ScriptedWeChat.Script = ScriptedWeChat.success,
         _ body: (TestServer, ScriptedWeChat) async throws -> Void
     ) async throws {
         let wechat = ScriptedWeChat(script)

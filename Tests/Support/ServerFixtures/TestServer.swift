@@ -18,8 +18,8 @@ struct TestServer: Sendable {
     }
 
     let server: KeeperServer
-    let provider: FakeNode
-    let log: LogBook
+    let fake: FakeNode
+    let log: LogRecorder
     let port: Int
     let services: ServiceGroup
     /// The path of the certificate that `connect` trusts; nil for plain HTTP.
@@ -36,26 +36,26 @@ struct TestServer: Sendable {
     ) async throws {
         var configuration = try Configuration(yaml: yaml)
         configuration.node.listen.port = 0
-        let provider = FakeNode(configuration)
-        let log = LogBook()
+        let fake = FakeNode(configuration)
+        let log = LogRecorder()
         let server = try KeeperServer(
-            node: provider,
+            node: fake,
             traffic: Traffic(configuration, folder: stateFolder, log: log),
-            broker: EventBroker(directory: provider.directory),
+            broker: EventBroker(directory: fake.directory),
             limits: limits,
             logger: log.logger
         )
 
         let ports = AsyncStream<Int>.makeStream()
         let listener = Listener(server: server, ports: ports.continuation)
-        let services = ServiceGroup(services: [listener], logger: LogBook().logger)
+        let services = ServiceGroup(services: [listener], logger: LogRecorder().logger)
         try await withThrowingTaskGroup { group in
             group.addTask { try await services.run() }
             guard let port = await ports.stream.first(where: { _ in true }) else {
                 // Rethrow the error that kept the server from starting.
                 return try await group.waitForAll()
             }
-            try await body(TestServer(server: server, provider: provider, log: log, port: port, services: services))
+            try await body(TestServer(server: server, fake: fake, log: log, port: port, services: services))
             group.cancelAll()
         }
     }
@@ -87,10 +87,10 @@ struct TestServer: Sendable {
     }
 
     func connect(
-        as manner: TestConnection.Manner = .usual,
+        as options: TestConnection.Options = .usual,
         from address: String? = nil
     ) async throws -> TestConnection {
-        try await TestConnection(port: port, trusting: certificate, manner: manner, from: address)
+        try await TestConnection(port: port, trusting: certificate, options: options, from: address)
     }
 
     /// Opens connections that send nothing.

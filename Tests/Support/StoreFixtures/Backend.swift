@@ -25,7 +25,7 @@ enum Backend: String {
             try await withRedis(program: rawValue) { store, _ in try await body(store) }
         case .file:
             try await Sandbox.with { sandbox in
-                let store = try FileStore(folder: sandbox.path, logger: LogBook().logger)
+                let store = try FileStore(folder: sandbox.path, logger: LogRecorder().logger)
                 try await body(store)
                 await store.close()
             }

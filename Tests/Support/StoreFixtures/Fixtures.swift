@@ -29,7 +29,7 @@ func credential(version: UInt64, token: String = "plain-token") -> Credential {
         token: Token(token),
         fingerprint: Fingerprint("0123456789abcdef"),
         earlier: [],
-        life: .seconds(7200),
+        lifetime: .seconds(7200),
         fetchedAt: .seconds(1),
         expiresAt: .never,
         tokenType: .classic,
@@ -37,7 +37,7 @@ func credential(version: UInt64, token: String = "plain-token") -> Credential {
     )
 }
 
-func refused(_ reason: StoreRejection.RedisReason, command: String? = nil) -> StoreError {
+func rejected(_ reason: StoreRejection.RedisReason, command: String? = nil) -> StoreError {
     .rejected(.redis(reason, command: command))
 }
 

@@ -11,7 +11,7 @@ func withStore(
     _ route: RedisRoute,
     secret: Secret = secret,
     budgetBytes: Int = RedisBudget.defaultBytes,
-    log: LogBook = LogBook(),
+    log: LogRecorder = LogRecorder(),
     lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup,
     _ body: (RedisStore) async throws -> Void
 ) async throws {
@@ -34,7 +34,7 @@ func withStore(
 func withRedis(
     _ arguments: [String] = [],
     program: String = "redis-server",
-    log: LogBook = LogBook(),
+    log: LogRecorder = LogRecorder(),
     _ body: (RedisStore, RedisServer) async throws -> Void
 ) async throws {
     try await withRedisServer(arguments, program: program) { server in

@@ -2,7 +2,7 @@ package import Logging
 import Synchronization
 
 /// Collects log lines of every level as `warning the message key=value`.
-package final class LogBook: Sendable {
+package final class LogRecorder: Sendable {
     private let written = Mutex<[String]>([])
 
     package init() {}
@@ -14,7 +14,7 @@ package final class LogBook: Sendable {
     package var logger: Logger { Logger(label: "test") { _ in Handler(book: self) } }
 
     private struct Handler: LogHandler {
-        let book: LogBook
+        let book: LogRecorder
         var metadata: Logger.Metadata = [:]
         var logLevel = Logger.Level.trace
 

@@ -1,11 +1,11 @@
 /// The outcome of a request for a credential.
 package enum CallOutcome: Hashable, Sendable {
     /// WeChat returned this token and its `expires_in`.
-    case issued(token: Token, life: Duration)
+    case issued(token: Token, lifetime: Duration)
     /// WeChat responded with an errcode.
     ///
     /// Nothing was rotated.
-    case refused(Rejection)
+    case rejected(Rejection)
     /// The request was never sent, so nothing was rotated.
     case notSent(FetchFailure)
     /// WeChat may have processed the request.
@@ -15,8 +15,8 @@ package enum CallOutcome: Hashable, Sendable {
 
     var contact: Contact {
         switch self {
-        case .issued: .met
-        case .refused(let rejection): rejection.failure.contact
+        case .issued: .reached
+        case .rejected(let rejection): rejection.failure.contact
         case .notSent(let failure), .unknown(let failure, _): failure.contact
         }
     }

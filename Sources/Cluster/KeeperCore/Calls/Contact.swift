@@ -5,7 +5,7 @@ package enum Contact: String, Codable, Sendable {
     /// The call shows nothing about the route, for example because it was cancelled.
     case untried
     /// WeChat responded.
-    case met
+    case reached
     /// The DNS lookup, the connection or the TLS handshake failed, or the request timed out.
     case failed
     /// This node's IP address is not on the account's allow-list.

@@ -10,7 +10,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
     /// The enum is `indirect` to save memory: each credential has room for several failures and almost never has one.
     package indirect enum Reason: Hashable, Codable, Sendable {
         /// WeChat responded with an errcode.
-        case refused(WeChatError)
+        case rejected(WeChatError)
         /// The response is not WeChat's JSON, or contains no usable credential.
         case unexpectedResponse(status: Int, byteCount: Int)
 
@@ -20,7 +20,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case unreachable(detail: Excerpt?)
         case tlsFailed(detail: Excerpt?)
         /// The request was sent, so WeChat may have processed it.
-        case noAnswer(detail: Excerpt?)
+        case noResponse(detail: Excerpt?)
 
         // No call was made.
 
@@ -53,13 +53,13 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
     }
 
     /// Creates the failure of a call that WeChat rejected with `error`.
-    package init(refusedWith error: WeChatError) {
-        self.init(.refused(error), contact: error.kind.rejectsAddress ? .addressRejected : .met)
+    package init(rejectedWith error: WeChatError) {
+        self.init(.rejected(error), contact: error.kind.rejectsAddress ? .addressRejected : .reached)
     }
 
     /// WeChat's error, or nil if the call failed for another reason.
     package var weChatError: WeChatError? {
-        guard case .refused(let error) = reason else { return nil }
+        guard case .rejected(let error) = reason else { return nil }
         return error
     }
 
@@ -72,18 +72,18 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         guard var error = weChatError, error.kind.rejectsAddress else { return self }
         error.node = node
         var named = self
-        named.reason = .refused(error)
+        named.reason = .rejected(error)
         return named
     }
 
     /// The reason without the details that vary between calls, used to group apps that have the same problem.
     package var signature: Reason {
         switch reason {
-        case .refused(let error): .refused(WeChatError(error.kind, errcode: error.errcode))
+        case .rejected(let error): .rejected(WeChatError(error.kind, errcode: error.errcode))
         case .unexpectedResponse: .unexpectedResponse(status: 0, byteCount: 0)
         case .unreachable: .unreachable(detail: nil)
         case .tlsFailed: .tlsFailed(detail: nil)
-        case .noAnswer: .noAnswer(detail: nil)
+        case .noResponse: .noResponse(detail: nil)
         case .lateAnnouncement, .notReplicated, .needsStore, .otherAccount, .appRemoved: reason
         }
     }

@@ -4,7 +4,7 @@ package enum ProbeOutcome: Hashable, Sendable {
     /// The errcode is 40001, 40014 or 42001.
     case dead(errcode: Int)
     /// WeChat rejected the probe itself, for example because its quota is used up.
-    case refused(Rejection)
+    case rejected(Rejection)
     /// WeChat could not be reached or gave no usable response.
     case inconclusive(FetchFailure)
 
@@ -12,13 +12,13 @@ package enum ProbeOutcome: Hashable, Sendable {
     var failure: FetchFailure? {
         switch self {
         case .alive, .dead: nil
-        case .refused(let rejection): rejection.failure
+        case .rejected(let rejection): rejection.failure
         case .inconclusive(let failure): failure
         }
     }
 
     var contact: Contact {
-        guard case .inconclusive(let failure) = self else { return .met }
+        guard case .inconclusive(let failure) = self else { return .reached }
         return failure.contact
     }
 }

@@ -17,7 +17,7 @@ package struct Credential: Hashable, Codable, Sendable {
     /// A report of one of these is answered from memory.
     package var earlier: [Fingerprint]
     /// WeChat's `expires_in`.
-    package var life: Duration
+    package var lifetime: Duration
     /// The time just before the call.
     package var fetchedAt: Instant
     /// The expiry time, counted from before the call so that it is never too late.

@@ -90,7 +90,7 @@ struct CredentialPool {
         guard var entry = entries.removeValue(forKey: id) else { return }
         steps.remove(id)
         waiterTimers.remove(id)
-        entry.waiters.answerAll(.unknownApp, &context)
+        entry.waiters.respondToAll(.unknownApp, &context)
         context.actions.append(.unpublish(id))
 
         // A call in progress must still store its result, because other nodes may continue to serve the app.
@@ -138,7 +138,7 @@ struct CredentialPool {
         let id = request.credentialID
         let isAllowed = !id.isTicket || request.reason.isBetweenNodes
         guard isConfigured(id), isAllowed else {
-            context.answer(waiter, .unknownApp)
+            context.respond(to: waiter, with: .unknownApp)
             return
         }
 
@@ -148,14 +148,14 @@ struct CredentialPool {
 
     /// Handles another node's response to a forwarded request.
     ///
-    /// `answer` is nil if there was no response.
-    mutating func forwarded(_ forward: Forward, _ answer: RefreshResponse?, _ context: inout NodeContext) {
+    /// `response` is nil if there was no response.
+    mutating func forwarded(_ forward: Forward, _ response: RefreshResponse?, _ context: inout NodeContext) {
         let id = forward.request.credentialID
-        update(id, &context) { keeper, context in keeper.forwarded(forward, answer, context) }
+        update(id, &context) { keeper, context in keeper.forwarded(forward, response, context) }
 
         // If the leader cannot fetch and this node can, the callers wait for our own attempt.
-        let takesOver = answer?.showsInability == true && self[id]?.duty(context) == .standIn
-        entries[id]?.waiters.forwarded(forward, takesOver ? nil : answer, &context)
+        let takesOver = response?.isUnableToFetch == true && self[id]?.duty(context) == .standIn
+        entries[id]?.waiters.forwarded(forward, takesOver ? nil : response, &context)
         settle(id, &context)
     }
 
@@ -191,7 +191,7 @@ struct CredentialPool {
         if publishes {
             entries.values[index].publish(&context)
         }
-        entries.values[index].answerCallers(&context)
+        entries.values[index].respondToCallers(&context)
 
         let entry = entries.values[index]
         setTimers(for: entry, context)
@@ -241,7 +241,7 @@ extension CredentialPool {
             context.actions.append(.publish(keeper.state(context)))
         }
 
-        mutating func answerCallers(_ context: inout NodeContext) {
+        mutating func respondToCallers(_ context: inout NodeContext) {
             waiters.advance(with: keeper, &context)
             keeper.demand = waiters.demand(on: keeper)
         }

@@ -34,7 +34,7 @@ struct TokenPolicy {
     /// Whether `expires_in` is the real remaining lifetime.
     ///
     /// For a ticket, WeChat says 7200 s regardless of its age.
-    var statesTrueLife = true
+    var statesTrueLifetime = true
     /// Whether a new token is available only after the old one has expired.
     var hasGapAtExpiry = false
     /// Whether an IP address that is rejected for all other calls, including probes, can still fetch tokens.
@@ -56,7 +56,7 @@ extension TokenType {
                 anyAddressMayFetch: true
             )
         case .ticket:
-            TokenPolicy(renewal: .beforeTrustEnds, watchMethod: .unwatched, statesTrueLife: false)
+            TokenPolicy(renewal: .beforeTrustEnds, watchMethod: .unwatched, statesTrueLifetime: false)
         }
     }
 }

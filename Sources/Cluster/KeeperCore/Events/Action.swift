@@ -12,7 +12,7 @@ package indirect enum Action: Sendable {
     ///
     /// There is a second attempt only if that node rejected the timestamp of the first.
     case forward(Forward)
-    case answer(WaiterID, RefreshResponse)
+    case respond(WaiterID, RefreshResponse)
     case note(Notice)
 
     // `Snapshot.apply` performs the remaining actions.

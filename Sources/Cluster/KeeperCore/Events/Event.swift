@@ -16,8 +16,8 @@ package indirect enum Event: Sendable {
     case forwarded(Forward, RefreshResponse?)
     /// A caller requests a refresh.
     ///
-    /// It gets exactly one `answer` within `Schedule.maxRefreshWait`.
-    case asked(WaiterID, RefreshRequest, isForwarded: Bool)
+    /// It gets exactly one `respond` within `Schedule.maxRefreshWait`.
+    case refreshRequested(WaiterID, RefreshRequest, isForwarded: Bool)
     /// The list of apps has been replaced.
     ///
     /// There can be thousands of apps, so `changed` may name the ones that were added, edited or removed. The others

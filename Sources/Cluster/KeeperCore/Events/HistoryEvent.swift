@@ -8,7 +8,7 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
     case resigned(Notice.Resignation)
     case lostLease
 
-    case fetched(CredentialID, FetchCause, life: Duration)
+    case fetched(CredentialID, FetchCause, lifetime: Duration)
     case fetchFailed(CredentialID, FetchCause, FetchFailure, retryAfter: Duration)
     /// A token died although no node of this cluster replaced it.
     case diedEarly(isSingleNode: Bool)

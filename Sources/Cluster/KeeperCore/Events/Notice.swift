@@ -40,7 +40,7 @@ package enum Notice: Hashable, Sendable {
         /// An operator asked it to step down.
         case requested
         case cannotReachWeChat
-        case secretRefused
+        case secretRejected
     }
 
     package struct FailedFetch: Hashable, Sendable {

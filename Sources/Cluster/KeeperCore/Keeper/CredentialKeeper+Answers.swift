@@ -1,7 +1,7 @@
 // In this file, `since` is the time at which the first of the waiting callers made its request.
 extension CredentialKeeper {
     /// Whether this node handles the request itself instead of forwarding it.
-    func takesCare(of request: RefreshRequest, _ context: NodeContext) -> Bool {
+    func handlesLocally(_ request: RefreshRequest, _ context: NodeContext) -> Bool {
         // A former leader finishes its call first. Otherwise its successor would repeat the same forced refresh.
         if activity.isFetching { return true }
         return request.reason == .forced ? context.situation.isLeader : duty(context).callsWeChat
@@ -18,25 +18,26 @@ extension CredentialKeeper {
     }
 
     /// The response for the waiting callers, or nil if they must keep waiting for our next step or for the leader.
-    func answer(to request: RefreshRequest, since: Instant, _ context: NodeContext) -> RefreshResponse? {
+    func response(to request: RefreshRequest, since: Instant, _ context: NodeContext) -> RefreshResponse? {
         guard !activity.isStoringResult else { return nil }
 
         let callsWeChat = duty(context).callsWeChat
         // The requesting node may have the token that we lack, so it should fetch the ticket itself.
         if callsWeChat, lacksParentToken { return .lacksParentToken }
         if mayBeBehind(request, since: since) {
-            return callsWeChat ? retry.answerDuringBackoff(at: context.now) : nil
+            return callsWeChat ? retry.responseDuringBackoff(at: context.now) : nil
         }
 
         switch request.reason {
-        case .report(let reported): return answerReport(of: reported, since: since, context)
-        case .forced: return answerForcedRefresh(since: since, context)
-        case .renewal: return answerRenewal(held: request.held, since: since, context)
-        case .lookup: return answerLookup(since: since, context)
+        case .report(let reported): return responseToReport(of: reported, since: since, context)
+        case .forced: return responseToForcedRefresh(since: since, context)
+        case .renewal: return responseToRenewal(held: request.held, since: since, context)
+        case .lookup: return responseToLookup(since: since, context)
         }
     }
 
-    private func answerReport(of reported: Fingerprint, since: Instant, _ context: NodeContext) -> RefreshResponse? {
+    private func responseToReport(of reported: Fingerprint, since: Instant, _ context: NodeContext) -> RefreshResponse?
+    {
         let now = context.now
         let usable = usableCredential(at: now)
 
@@ -47,7 +48,7 @@ extension CredentialKeeper {
             return grant(since: since, context)
         }
 
-        guard let usable else { return answerWithoutToken(context) }
+        guard let usable else { return responseWithoutToken(context) }
         if usable.fingerprint != reported { return grant(since: since, context) }
 
         // The caller has reported our current token. Only a recent probe can tell whether it is really dead.
@@ -57,20 +58,20 @@ extension CredentialKeeper {
     }
 
     /// The response when there is no usable token, or nil if the next fetch is soon enough for callers to wait for it.
-    private func answerWithoutToken(_ context: NodeContext) -> RefreshResponse? {
-        if let failure = retry.answerDuringBackoff(at: context.now) { return failure }
+    private func responseWithoutToken(_ context: NodeContext) -> RefreshResponse? {
+        if let failure = retry.responseDuringBackoff(at: context.now) { return failure }
         guard !activity.isBusy, let nextFetch = nextFetchTime(context) else { return nil }
 
         let wait = nextFetch - context.now
         return wait > Schedule.maxRefreshWait ? .tooSoon(retryAfter: wait) : nil
     }
 
-    private func answerForcedRefresh(since: Instant, _ context: NodeContext) -> RefreshResponse? {
+    private func responseToForcedRefresh(since: Instant, _ context: NodeContext) -> RefreshResponse? {
         let now = context.now
         let isDoneHere = forcedRefreshEndedAt > since
         let isDoneElsewhere = adoptedAt > since && usableCredential(at: now)?.cause == .forced
         if isDoneHere || isDoneElsewhere {
-            return retry.answerWithLastCall(at: now) ?? grant(since: since, context)
+            return retry.responseFromLastCall(at: now) ?? grant(since: since, context)
         }
 
         // Two forced refreshes in quick succession would invalidate the token that most callers are still using.
@@ -80,7 +81,7 @@ extension CredentialKeeper {
         return wait > .zero ? .tooSoon(retryAfter: wait) : nil
     }
 
-    private func answerRenewal(held: Fingerprint?, since: Instant, _ context: NodeContext) -> RefreshResponse? {
+    private func responseToRenewal(held: Fingerprint?, since: Instant, _ context: NodeContext) -> RefreshResponse? {
         guard duty(context).callsWeChat else { return nil }
         if let usable = usableCredential(at: context.now), usable.fingerprint != held {
             return grant(since: since, context)
@@ -88,12 +89,12 @@ extension CredentialKeeper {
 
         // We have nothing new. Once any call in progress has ended, tell the other node what the record would have.
         guard !activity.isFetching else { return nil }
-        let failure = retry.answerWhileFailing(isTokenDead: liveness.isDead, at: context.now)
+        let failure = retry.responseWhileFailing(isTokenDead: liveness.isDead, at: context.now)
         return failure ?? grant(since: since, context)
     }
 
     /// Responds to a lookup, which never waits.
-    private func answerLookup(since: Instant, _ context: NodeContext) -> RefreshResponse {
+    private func responseToLookup(since: Instant, _ context: NodeContext) -> RefreshResponse {
         guard !liveness.isInDoubt else { return .nothingToOffer }
         return grant(since: since, context) ?? .nothingToOffer
     }

@@ -111,9 +111,9 @@ extension CredentialKeeper {
         }
 
         switch outcome {
-        case .issued(let token, let life):
-            received(makeCredential(token, life: life, from: fetch, context), from: fetch, &context)
-        case .refused(let rejection):
+        case .issued(let token, let lifetime):
+            received(makeCredential(token, lifetime: lifetime, from: fetch, context), from: fetch, &context)
+        case .rejected(let rejection):
             // `force_refresh` has its own quota. Running out of it must not delay ordinary renewals.
             let reaction = fetch.kind == .stableForced ? .backOff : rejection.reaction
             failedHarmlessly(fetch, rejection.failure, reaction: reaction, &context)
@@ -226,7 +226,7 @@ extension CredentialKeeper {
         at now: Instant
     ) -> Bool {
         let hasOtherExpiry = (new.expiresAt - old.expiresAt).isAbove(Schedule.expiryTolerance) || old.expiresAt <= now
-        let extendsTrust = !policy.statesTrueLife
+        let extendsTrust = !policy.statesTrueLifetime
         let hasOtherSettings = !old.matches(fetch.spec)
         let settlesUncertainty = fetch.callID != nil || fetch.cause == .reconcile
         return hasOtherExpiry || extendsTrust || hasOtherSettings || settlesUncertainty
@@ -258,22 +258,26 @@ extension CredentialKeeper {
         return result.outranks(current)
     }
 
-    private func makeCredential(_ token: Token, life: Duration, from fetch: Fetch, _ context: NodeContext) -> Credential
-    {
+    private func makeCredential(
+        _ token: Token,
+        lifetime: Duration,
+        from fetch: Fetch,
+        _ context: NodeContext
+    ) -> Credential {
         var new = Credential(
             version: fetch.version,
             epoch: fetch.epoch,
             token: token,
             fingerprint: context.fingerprint(token),
             earlier: [],
-            life: life,
+            lifetime: lifetime,
             fetchedAt: fetch.startedAt,
-            expiresAt: fetch.startedAt + life,
+            expiresAt: fetch.startedAt + lifetime,
             tokenType: fetch.spec.tokenType,
             account: fetch.spec.account,
             cause: fetch.cause
         )
-        if !policy.statesTrueLife {
+        if !policy.statesTrueLifetime {
             new.expiresAt = trustedExpiry(of: new, from: fetch, context.schedule)
         }
 
@@ -302,7 +306,7 @@ extension CredentialKeeper {
         let minimum = fetch.startedAt + schedule.trust(in: new)
         guard let old = current, old.matches(fetch.spec) else { return minimum }
 
-        let known = old.token == new.token ? old.expiresAt : old.fetchedAt + new.life
+        let known = old.token == new.token ? old.expiresAt : old.fetchedAt + new.lifetime
         return max(minimum, known)
     }
 }

@@ -25,7 +25,7 @@ extension CredentialKeeper {
     mutating func lookUp(at peer: Member, _ context: inout NodeContext) {
         forward(RefreshRequest(credentialID: id, reason: .lookup), to: peer, &context)
         let pause = policy.fetchRotates ? context.schedule.closeWatch : Schedule.lookupPause
-        inquiry.lookupWasSent(nextAt: context.now + max(pause, context.checkRound))
+        polling.lookupWasSent(nextAt: context.now + max(pause, context.checkRound))
     }
 
     /// Whether this node would have to stand in if the last leader did not respond.
@@ -39,33 +39,33 @@ extension CredentialKeeper {
 
     /// Handles another node's response to our own request or to one that we forwarded for a caller.
     ///
-    /// `answer` is nil if there was no response.
-    mutating func forwarded(_ forward: Forward, _ answer: RefreshResponse?, _ context: NodeContext) {
+    /// `response` is nil if there was no response.
+    mutating func forwarded(_ forward: Forward, _ response: RefreshResponse?, _ context: NodeContext) {
         if case .asking(let awaited) = activity, awaited == forward {
             activity = .idle
-            inquiry.requestEnded(at: context.now)
+            polling.requestEnded(at: context.now)
         }
         let isLookup = forward.request.reason == .lookup
         if isLookup {
-            inquiry.lookupEnded(wasAnswered: answer != nil)
+            polling.lookupEnded(gotResponse: response != nil)
         }
-        guard let answer else { return }
+        guard let response else { return }
 
         // Compute this first, because adopting a credential can change our duty.
         let replacesRecord = !isLookup && reliesOnLeader(for: forward.request, context)
-        if case .token(let grant) = answer {
+        if case .token(let grant) = response {
             let theirs = grant.credential.localized(senderTime: grant.time, sentAt: forward.sentAt)
-            if shouldAdopt(theirs, inAnswerTo: forward.request) {
+            if shouldAdopt(theirs, inResponseTo: forward.request) {
                 adopt(theirs, context)
             }
         }
         if replacesRecord {
-            heardFromLeader(answer, to: forward.request, context)
+            heardFromLeader(response, to: forward.request, context)
         }
     }
 
     /// Whether a credential that another node sent is at least as new as ours.
-    private func shouldAdopt(_ theirs: Credential, inAnswerTo request: RefreshRequest) -> Bool {
+    private func shouldAdopt(_ theirs: Credential, inResponseTo request: RefreshRequest) -> Bool {
         guard theirs.isProvisional || isProvisional else { return theirs.outranks(current) }
 
         // There are no versions to compare. However, the response is at least as new as the credential that we named in
@@ -81,24 +81,27 @@ extension CredentialKeeper {
     }
 
     /// Applies the last leader's response the way a follower normally applies the record.
-    private mutating func heardFromLeader(_ answer: RefreshResponse, to request: RefreshRequest, _ context: NodeContext)
-    {
-        switch answer {
+    private mutating func heardFromLeader(
+        _ response: RefreshResponse,
+        to request: RefreshRequest,
+        _ context: NodeContext
+    ) {
+        switch response {
         case .token(let grant) where grant.credential.matches(spec):
             if current?.token == grant.credential.token {
                 takeLeadersVerdict(failure: nil, context)
             }
         case .token, .unknownApp, .lacksParentToken:
-            inquiry.leaderIsUnable(until: context.now + Schedule.answerWait)
-        case .unreachable(_, let retryAfter) where answer.showsInability:
-            inquiry.leaderIsUnable(until: context.now + max(retryAfter, Schedule.answerWait))
-        case .refused(let failure, _), .unreachable(let failure, _):
+            polling.leaderIsUnable(until: context.now + Schedule.responseWait)
+        case .unreachable(_, let retryAfter) where response.isUnableToFetch:
+            polling.leaderIsUnable(until: context.now + max(retryAfter, Schedule.responseWait))
+        case .rejected(let failure, _), .unreachable(let failure, _):
             // A report can also fail because WeChat rejects the probe, so only the response to a renewal shows the
             // state of the token.
             if request.reason == .renewal {
                 takeLeadersVerdict(failure: failure, context)
             } else {
-                inquiry.askLeaderSoon()
+                polling.askLeaderSoon()
             }
         case .tooSoon, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer:
             break
@@ -112,7 +115,7 @@ extension CredentialKeeper {
         retry.takeOverLeadersFailure(failure)
         liveness.takeLeadersVerdict(isDead: failure?.isTokenDead == true)
         isAwaited = false
-        watch.leaderAnswered(context)
-        inquiry.leaderAnswered(hasLeftUsWithoutCredential: trustedCredential(at: context.now) == nil, context)
+        watch.leaderResponded(context)
+        polling.leaderResponded(hasLeftUsWithoutCredential: trustedCredential(at: context.now) == nil, context)
     }
 }

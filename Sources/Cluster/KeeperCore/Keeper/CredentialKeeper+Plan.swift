@@ -5,7 +5,7 @@ extension CredentialKeeper {
     /// stands in for it.
     ///
     /// The duty is computed, never stored. A node switches from asking to standing in when the last leader has not
-    /// responded for `Schedule.answerWait` or has said that it cannot fetch. It switches back when that leader responds
+    /// responded for `Schedule.responseWait` or has said that it cannot fetch. It switches back when that leader responds
     /// or its pause is over.
     func duty(_ context: NodeContext) -> Duty {
         let situation = context.situation
@@ -16,7 +16,7 @@ extension CredentialKeeper {
         let awaitsLeadersResult = !situation.isLeader && (isProvisional || situation.leaderHasProvisional)
         guard situation.isStoreUnavailable || awaitsLeadersResult else { return ordinary }
 
-        let canRelyOnLeader = situation.canAskLeader && context.now >= inquiry.leaderUnableUntil
+        let canRelyOnLeader = situation.canAskLeader && context.now >= polling.leaderUnableUntil
         return canRelyOnLeader ? .ask : .standIn
     }
 
@@ -142,8 +142,8 @@ extension CredentialKeeper {
             time = max(time, retry.notBefore)
 
             // Every call whose response is lost may use up quota, no matter which node made it.
-            let keepsLosingAnswers = liveness.hasUnstoredCall && retry.failureCount > Schedule.quickRetries
-            if policy.fetchRotates, keepsLosingAnswers {
+            let keepsLosingResponses = liveness.hasUnstoredCall && retry.failureCount > Schedule.quickRetries
+            if policy.fetchRotates, keepsLosingResponses {
                 time = max(time, replication.callGuard.openSince + context.schedule.repairSpacing)
             }
         }
@@ -184,7 +184,7 @@ extension CredentialKeeper {
         guard duty == .ask || duty == .standIn else { return }
         guard context.situation.canAskLeader, let leader = context.lastLeader else { return }
 
-        let time = inquiry.nextRequest(
+        let time = polling.nextRequest(
             for: trustedCredential(at: context.now),
             jitter: jitter,
             nextRoutineCheck: watch.nextRoutineCheck,
@@ -201,8 +201,8 @@ extension CredentialKeeper {
         let cannotReachWeChat = duty(context) == .standIn && retry.showsWeChatOutOfReach
         guard mayMissRotation || cannotReachWeChat else { return }
 
-        if let peer = inquiry.nextPeer(among: context.peers) {
-            plan.consider(.lookUp(peer), at: inquiry.notBefore)
+        if let peer = polling.nextPeer(among: context.peers) {
+            plan.consider(.lookUp(peer), at: polling.notBefore)
         }
     }
 
@@ -225,7 +225,7 @@ extension CredentialKeeper {
                 plan.consider(.probe, at: watch.nextExtraCheck)
             }
             if context.situation.isStoreUnavailable, demand.hasReport {
-                let endOfLastVerdict = watch.lastProbeEnd.map { $0 + Schedule.verdictLife }
+                let endOfLastVerdict = watch.lastProbeEnd.map { $0 + Schedule.verdictTTL }
                 plan.consider(.probe, at: endOfLastVerdict ?? context.now)
             }
         }

@@ -20,7 +20,7 @@ extension CredentialKeeper {
     mutating func check(at time: Instant, _ schedule: Schedule) {
         watch.requestExtraCheck(at: time, schedule)
         if policy.fetchRotates {
-            inquiry.restartLookups(at: time)
+            polling.restartLookups(at: time)
         }
     }
 
@@ -45,7 +45,7 @@ extension CredentialKeeper {
         let watchesClosely = context.situation.isIsolated && policy.fetchRotates
         watch.probeEnded(outcome, watchesClosely: watchesClosely, context)
         if case .dead = outcome {
-            watch.forgetVerdict()
+            watch.clearVerdict()
         } else if isReported {
             watch.noteVerdict(failure: outcome.failure, at: context.now)
         }
@@ -55,7 +55,7 @@ extension CredentialKeeper {
             foundAlive(context)
         case .dead(let errcode):
             foundDead(current, errcode: errcode, &context)
-        case .refused:
+        case .rejected:
             // Trust the caller's report, unless a rotation would end the previous token while it is still in use.
             let isHarmless = !policy.fetchRotates || context.now - current.fetchedAt >= context.schedule.overlap
             if isReported, isHarmless, duty(context).callsWeChat {

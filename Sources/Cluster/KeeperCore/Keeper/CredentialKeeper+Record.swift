@@ -67,7 +67,7 @@ extension CredentialKeeper {
         replication.storeReplied(to: command)
         if case .store(let store) = command {
             if reading.record?.credential?.token == store.credential.token {
-                liveness.forgetUnstoredCall()
+                liveness.clearUnstoredCall()
             } else {
                 context.note(.storedLate(id))
             }
@@ -113,7 +113,7 @@ extension CredentialKeeper {
             guard adopts else {
                 // The record may now hold the leader's new result, but we have no version to compare. Ask the leader.
                 if hasRecordChanged {
-                    inquiry.askLeaderSoon()
+                    polling.askLeaderSoon()
                 }
                 return hasRecordChanged
             }

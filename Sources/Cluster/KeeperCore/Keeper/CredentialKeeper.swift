@@ -60,7 +60,7 @@ struct CredentialKeeper {
     var watch = Watch()
     var retry = Retry()
     var limiter = RotationLimiter()
-    var inquiry = PeerPolling()
+    var polling = PeerPolling()
 
     init(_ spec: CredentialSpec, isAwaited: Bool, jitter: Double) {
         self.spec = spec
@@ -144,7 +144,7 @@ struct CredentialKeeper {
 
         // A token that was fetched after our call ended supersedes it. Storing ours now would only mark it as in doubt.
         if liveness.isUnstoredCallSuperseded(by: new) {
-            liveness.forgetUnstoredCall()
+            liveness.clearUnstoredCall()
             replication.abandonClosing()
         }
         liveness.clearDoubtUnlessOurs()
@@ -197,11 +197,11 @@ struct CredentialKeeper {
     /// Whether this classic token is a reason to send callers to other nodes.
     private func isOutOfSync(_ context: NodeContext) -> Bool {
         guard context.situation.isIsolated else { return false }
-        if cannotBeWatched, watch.lastProbeFailure != .refused { return true }
+        if cannotBeWatched, watch.lastProbeFailure != .rejected { return true }
 
         // A dead token is not enough, because during a store outage every node may have the same one. But if there are
         // several peers and none responds, this node is probably cut off, and they have a new token.
         let peerCount = context.peers.count
-        return needsRotation && peerCount > 1 && inquiry.unansweredLookups >= peerCount
+        return needsRotation && peerCount > 1 && polling.unansweredLookups >= peerCount
     }
 }

@@ -50,8 +50,8 @@ struct CallGuard {
 
         if let window, schedule.follows(.waitForOpenCall) {
             // The window is not authenticated, so clamp it to the range that a real node could have written.
-            let believedWindow = min(max(window, schedule.callWindow), Schedule.callWindowLimit)
-            earliest = openSince + believedWindow
+            let clampedWindow = min(max(window, schedule.callWindow), Schedule.callWindowLimit)
+            earliest = openSince + clampedWindow
         }
         if revision == nil, schedule.follows(.missingRecordIsOpenCall) {
             // Before our term, another leader may have announced a call in a record that we never saw.

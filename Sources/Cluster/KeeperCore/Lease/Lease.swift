@@ -23,25 +23,25 @@ struct Lease {
     private var isMine = false
     private var heartbeat = Heartbeat.missing
     /// After resigning, this node does not try to take the lease until this time.
-    private var abstainsUntil = Instant.origin
+    private var cooldownEnd = Instant.origin
     /// After failing to reach WeChat, this node leaves a released lease to other nodes until this time.
-    private var unfitUntil = Instant.origin
+    private var ineligibleUntil = Instant.origin
     /// The number of consecutive calls that did not reach WeChat, across all apps.
     private var failedCalls = 0
 
     func isLeader(at now: Instant) -> Bool { isMine && now < leadsUntil }
 
-    func reachesWeChat(at now: Instant) -> Bool { now >= unfitUntil }
+    func reachesWeChat(at now: Instant) -> Bool { now >= ineligibleUntil }
 
     /// Adds to `tick` the conditions under which the store should give this node the lease.
     ///
     /// If `defers` is true, the node leaves a released lease to other nodes, but still takes an expired one.
     func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
-        guard now >= abstainsUntil else { return }
+        guard now >= cooldownEnd else { return }
         tick.highestEpoch = epoch
 
-        let isAsFitAsAny = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
-        tick.takesReleased = isAsFitAsAny && !defers
+        let isEligible = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
+        tick.takesReleased = isEligible && !defers
 
         // If the lease key disappears, its holder takes it back, so that eviction in Redis does not change the leader.
         if isMine || !hasSeenTerm {
@@ -58,7 +58,7 @@ struct Lease {
             follow(reply, &context)
             return false
         }
-        guard context.now >= abstainsUntil else {
+        guard context.now >= cooldownEnd else {
             disown(reply, context)
             return false
         }
@@ -91,7 +91,7 @@ struct Lease {
     private mutating func disown(_ reply: StoreReply, _ context: NodeContext) {
         observeHeartbeat(of: reply, context)
         needsRelease = true
-        believe(in: nil)
+        assumeLeader(nil)
     }
 
     /// Handles a reply that shows another holder, or none.
@@ -109,11 +109,11 @@ struct Lease {
 
         // If the lease key has disappeared, a follower keeps following the holder, which is about to take it back.
         if heartbeat == .missing, !wasMine { return }
-        believe(in: reply.holder)
+        assumeLeader(reply.holder)
     }
 
     /// Treats another node, or none, as the leader until the lease can be taken.
-    private mutating func believe(in leader: Member?) {
+    private mutating func assumeLeader(_ leader: Member?) {
         isMine = false
         holder = leader
         epoch = heartbeat.epoch
@@ -129,8 +129,8 @@ struct Lease {
     /// The lease is released after the next tick. Calls in progress can continue, because the next leader sees them as
     /// open in their records and waits.
     mutating func resign(_ reason: Notice.Resignation, _ context: inout NodeContext) {
-        let returnsAt = reason == .leaving ? .never : context.now + Schedule.abstention
-        abstainsUntil = max(abstainsUntil, returnsAt)
+        let returnsAt = reason == .leaving ? .never : context.now + Schedule.stepDownCooldown
+        cooldownEnd = max(cooldownEnd, returnsAt)
         guard isMine else { return }
 
         isMine = false
@@ -144,11 +144,11 @@ struct Lease {
         guard contact != .untried else { return false }
         failedCalls = contact == .failed ? failedCalls + 1 : 0
 
-        let isUnfit = contact == .addressRejected || failedCalls >= Schedule.failuresBeforeResigning
-        if isUnfit {
-            unfitUntil = now + Schedule.unfitPeriod
+        let isIneligible = contact == .addressRejected || failedCalls >= Schedule.failuresBeforeResigning
+        if isIneligible {
+            ineligibleUntil = now + Schedule.ineligiblePeriod
         }
-        return isUnfit
+        return isIneligible
     }
 
     private var hasSeenTerm: Bool { epoch != 0 }

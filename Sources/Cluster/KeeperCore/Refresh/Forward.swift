@@ -6,5 +6,5 @@ package struct Forward: Hashable, Sendable {
     var sentAt: Instant
 
     /// How long to wait for the response.
-    package var timeout: Duration { request.reason.isBetweenNodes ? Schedule.answerWait : Schedule.maxRefreshWait }
+    package var timeout: Duration { request.reason.isBetweenNodes ? Schedule.responseWait : Schedule.maxRefreshWait }
 }

@@ -6,7 +6,7 @@ package enum RefreshResponse: Hashable, Codable, Sendable {
     /// The token was replaced too recently, or too often today.
     case tooSoon(retryAfter: Duration)
     /// WeChat rejected the request for a token.
-    case refused(FetchFailure, retryAfter: Duration)
+    case rejected(FetchFailure, retryAfter: Duration)
     /// The call got no usable response from WeChat, or could not be made.
     case unreachable(FetchFailure, retryAfter: Duration)
     /// No leader was elected in time or, for a forwarded request, this node is not the leader.
@@ -41,11 +41,11 @@ package enum RefreshResponse: Hashable, Codable, Sendable {
     /// Whether the responding node is unable to fetch, so that another node may do better.
     ///
     /// An error from WeChat does not count: other nodes would get the same error and only use up quota.
-    var showsInability: Bool {
+    var isUnableToFetch: Bool {
         switch self {
         case .unreachable(let failure, _): failure.contact == .failed
         case .unknownApp, .lacksParentToken: true
-        case .token, .tooSoon, .refused, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: false
+        case .token, .tooSoon, .rejected, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: false
         }
     }
 }

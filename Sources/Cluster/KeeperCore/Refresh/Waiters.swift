@@ -1,6 +1,6 @@
 /// The callers that are waiting for a new token of one app.
 ///
-/// Callers with identical requests share one `Question`, which is forwarded to the leader once and gets one response.
+/// Callers with identical requests share one `RequestGroup`, which is forwarded to the leader once and gets one response.
 struct Waiters {
     private struct Caller {
         var id: WaiterID
@@ -13,7 +13,7 @@ struct Waiters {
         var end: Instant
     }
 
-    private struct Question {
+    private struct RequestGroup {
         var request: RefreshRequest
         /// A request that came from another node is never forwarded again.
         var isForwarded: Bool
@@ -34,105 +34,105 @@ struct Waiters {
         }
     }
 
-    private var questions: [Question] = []
+    private var groups: [RequestGroup] = []
 
-    var isEmpty: Bool { questions.isEmpty }
+    var isEmpty: Bool { groups.isEmpty }
 
     /// When the next caller times out or a forwarded request is due for a retry.
-    var nextWakeUp: Instant { questions.map(\.nextWakeUp).min() ?? .never }
+    var nextWakeUp: Instant { groups.map(\.nextWakeUp).min() ?? .never }
 
     /// What the callers need `keeper` to do.
     func demand(on keeper: CredentialKeeper) -> CredentialKeeper.Demand {
         CredentialKeeper.Demand(
-            hasReport: questions.contains { $0.request.reason.isReport },
-            hasForcedRefresh: questions.contains { $0.request.reason == .forced },
-            needsReconciling: questions.contains { keeper.mayBeBehind($0.request, since: $0.since) }
+            hasReport: groups.contains { $0.request.reason.isReport },
+            hasForcedRefresh: groups.contains { $0.request.reason == .forced },
+            needsReconciling: groups.contains { keeper.mayBeBehind($0.request, since: $0.since) }
         )
     }
 
     mutating func add(_ id: WaiterID, _ request: RefreshRequest, isForwarded: Bool, _ context: inout NodeContext) {
         guard context.waiterCount <= Schedule.maxWaiters else {
-            context.answer(id, .tooManyWaiting)
+            context.respond(to: id, with: .tooManyWaiting)
             return
         }
 
         let caller = Caller(id: id, deadline: context.now + Schedule.maxRefreshWait)
-        if let index = questions.firstIndex(where: { $0.isSame(as: request, isForwarded: isForwarded) }) {
-            questions[index].callers.append(caller)
-        } else if questions.count < Schedule.maxQuestions {
-            let question = Question(request: request, isForwarded: isForwarded, since: context.now, callers: [caller])
-            questions.append(question)
+        if let index = groups.firstIndex(where: { $0.isSame(as: request, isForwarded: isForwarded) }) {
+            groups[index].callers.append(caller)
+        } else if groups.count < Schedule.maxRequestGroups {
+            let group = RequestGroup(request: request, isForwarded: isForwarded, since: context.now, callers: [caller])
+            groups.append(group)
         } else {
-            context.answer(id, .tooManyWaiting)
+            context.respond(to: id, with: .tooManyWaiting)
         }
     }
 
     /// Responds to the requests that `keeper` can answer, times out overdue callers, and forwards the rest.
     mutating func advance(with keeper: CredentialKeeper, _ context: inout NodeContext) {
         // Going backwards keeps the remaining indices valid when a question is removed.
-        for index in questions.indices.reversed() {
-            let request = questions[index].request
-            if let answer = keeper.answer(to: request, since: questions[index].since, context) {
-                close(index, with: answer, &context)
+        for index in groups.indices.reversed() {
+            let request = groups[index].request
+            if let response = keeper.response(to: request, since: groups[index].since, context) {
+                close(index, with: response, &context)
                 continue
             }
 
-            let answersHere = keeper.takesCare(of: request, context)
-            if questions[index].isForwarded, !answersHere {
+            let respondsLocally = keeper.handlesLocally(request, context)
+            if groups[index].isForwarded, !respondsLocally {
                 close(index, with: .noLeader, &context)
                 continue
             }
 
-            dismissOverdueCallers(of: index, &context)
-            if questions[index].callers.isEmpty {
-                questions.remove(at: index)
+            timeOutOverdueCallers(of: index, &context)
+            if groups[index].callers.isEmpty {
+                groups.remove(at: index)
                 continue
             }
 
-            if let pause = questions[index].pause, pause.end <= context.now {
-                questions[index].pause = nil
+            if let pause = groups[index].pause, pause.end <= context.now {
+                groups[index].pause = nil
             }
-            if !answersHere {
+            if !respondsLocally {
                 forward(index, through: keeper, &context)
             }
         }
     }
 
     /// Handles the leader's response, which is nil if there was none.
-    mutating func forwarded(_ forward: Forward, _ answer: RefreshResponse?, _ context: inout NodeContext) {
-        guard let index = questions.firstIndex(where: { $0.forward == forward }) else { return }
-        if let answer, answer.isFinal {
-            close(index, with: answer, &context)
+    mutating func forwarded(_ forward: Forward, _ response: RefreshResponse?, _ context: inout NodeContext) {
+        guard let index = groups.firstIndex(where: { $0.forward == forward }) else { return }
+        if let response, response.isFinal {
+            close(index, with: response, &context)
         } else {
-            questions[index].forward = nil
-            questions[index].pause = Pause(leader: forward.node.incarnation, end: context.now + Schedule.retryPause)
+            groups[index].forward = nil
+            groups[index].pause = Pause(leader: forward.node.incarnation, end: context.now + Schedule.retryPause)
         }
     }
 
-    mutating func answerAll(_ answer: RefreshResponse, _ context: inout NodeContext) {
-        while !questions.isEmpty {
-            close(0, with: answer, &context)
+    mutating func respondToAll(_ response: RefreshResponse, _ context: inout NodeContext) {
+        while !groups.isEmpty {
+            close(0, with: response, &context)
         }
     }
 
-    private mutating func dismissOverdueCallers(of index: Int, _ context: inout NodeContext) {
-        while let caller = questions[index].callers.first, caller.deadline <= context.now {
-            questions[index].callers.removeFirst()
-            context.answer(caller.id, context.hasLeader ? .timedOut : .noLeader)
+    private mutating func timeOutOverdueCallers(of index: Int, _ context: inout NodeContext) {
+        while let caller = groups[index].callers.first, caller.deadline <= context.now {
+            groups[index].callers.removeFirst()
+            context.respond(to: caller.id, with: context.hasLeader ? .timedOut : .noLeader)
         }
     }
 
     /// Forwards a request to each new leader immediately, without waiting for the previous one, which may be frozen.
     private mutating func forward(_ index: Int, through keeper: CredentialKeeper, _ context: inout NodeContext) {
         guard let leader = context.otherLastLeader else { return }
-        guard leader.incarnation != questions[index].askedLeader else { return }
-        questions[index].forward = keeper.forward(questions[index].request, to: leader, &context)
+        guard leader.incarnation != groups[index].askedLeader else { return }
+        groups[index].forward = keeper.forward(groups[index].request, to: leader, &context)
     }
 
-    private mutating func close(_ index: Int, with answer: RefreshResponse, _ context: inout NodeContext) {
-        let question = questions.remove(at: index)
-        for caller in question.callers {
-            context.answer(caller.id, answer)
+    private mutating func close(_ index: Int, with response: RefreshResponse, _ context: inout NodeContext) {
+        let group = groups.remove(at: index)
+        for caller in group.callers {
+            context.respond(to: caller.id, with: response)
         }
     }
 }

@@ -5,14 +5,14 @@ package enum ClusterAlarm: Hashable, Sendable {
     case notReady(NodeHealth.ReasonNotReady)
     /// The cause is nil until the first command has failed.
     case storeUnreachable(cause: StoreError?)
-    case storeRefuses(StoreRejection)
+    case storeRejecting(StoreRejection)
     /// A single node cannot use its disk. Nil means that the disk is too slow.
     case stateFile(StoreRejection?)
     /// The store holds something that was written without this cluster's secret.
-    case foreignWriting
+    case foreignData
     case noLeader
     /// The node at this address has our name.
-    case nameContested(address: String)
+    case duplicateNodeName(address: String)
     /// The configuration of `node` differs from those of all `peers` in the same way.
     case differs(Difference.Kind, node: NodeName, peers: [NodeName])
     /// Counts the differences that got no alarm of their own. The kind is `appsDiffer` or `clientsDiffer`.
@@ -30,7 +30,7 @@ package enum ClusterAlarm: Hashable, Sendable {
     /// The last call failed, and will be retried.
     case failing(CredentialID, FetchFailure)
     /// WeChat rejects calls that use the token, because the node's address is not on the allow-list.
-    case addressRefused(CredentialID, FetchFailure)
+    case addressRejected(CredentialID, FetchFailure)
     /// The token became invalid although no node of this cluster replaced it.
     case externalRotation(CredentialID, isSingleNode: Bool)
 
@@ -38,17 +38,17 @@ package enum ClusterAlarm: Hashable, Sendable {
     package enum Kind: String, Sendable, CaseIterable {
         case notReady = "not-ready"
         case storeUnreachable = "redis-unreachable"
-        case storeRefuses = "redis-rejecting"
+        case storeRejecting = "redis-rejecting"
         case stateFile = "state-file"
-        case foreignWriting = "redis-foreign-data"
+        case foreignData = "redis-foreign-data"
         case noLeader = "no-leader"
         case noToken = "no-token"
         case classicExpiring = "classic-expiring"
-        case nameContested = "duplicate-node-name"
+        case duplicateNodeName = "duplicate-node-name"
         case clientsDiffer = "clients-differ"
         case appsDiffer = "apps-differ"
         case stopped = "credentials-rejected"
-        case addressRefused = "address-rejected"
+        case addressRejected = "address-rejected"
         case externalRotation = "external-rotation"
         case nodeMissing = "node-missing"
         case failing = "renewal-failing"
@@ -58,11 +58,11 @@ package enum ClusterAlarm: Hashable, Sendable {
         switch self {
         case .notReady: .notReady
         case .storeUnreachable: .storeUnreachable
-        case .storeRefuses: .storeRefuses
+        case .storeRejecting: .storeRejecting
         case .stateFile: .stateFile
-        case .foreignWriting: .foreignWriting
+        case .foreignData: .foreignData
         case .noLeader: .noLeader
-        case .nameContested: .nameContested
+        case .duplicateNodeName: .duplicateNodeName
         case .differs(let difference, _, _): difference.alarmKind
         case .moreDifferences(let kind, _): kind
         case .nodeMissing: .nodeMissing
@@ -70,7 +70,7 @@ package enum ClusterAlarm: Hashable, Sendable {
         case .classicExpiring: .classicExpiring
         case .stopped: .stopped
         case .failing: .failing
-        case .addressRefused: .addressRefused
+        case .addressRejected: .addressRejected
         case .externalRotation: .externalRotation
         }
     }
@@ -79,7 +79,7 @@ package enum ClusterAlarm: Hashable, Sendable {
     package var credentialID: CredentialID? {
         switch self {
         case .noToken(let id, _), .classicExpiring(let id, _), .stopped(let id, _), .failing(let id, _),
-            .addressRefused(let id, _), .externalRotation(let id, _):
+            .addressRejected(let id, _), .externalRotation(let id, _):
             id
         default:
             nil
@@ -90,7 +90,7 @@ package enum ClusterAlarm: Hashable, Sendable {
     package var failure: FetchFailure? {
         switch self {
         case .noToken(_, let failure): failure
-        case .stopped(_, let failure), .failing(_, let failure), .addressRefused(_, let failure): failure
+        case .stopped(_, let failure), .failing(_, let failure), .addressRejected(_, let failure): failure
         default: nil
         }
     }
@@ -101,7 +101,7 @@ package enum ClusterAlarm: Hashable, Sendable {
         case .noToken(let id, _): .noToken(id, failure)
         case .stopped(let id, _): .stopped(id, failure)
         case .failing(let id, _): .failing(id, failure)
-        case .addressRefused(let id, _): .addressRefused(id, failure)
+        case .addressRejected(let id, _): .addressRejected(id, failure)
         default: self
         }
     }

@@ -94,7 +94,7 @@ package struct CredentialState: Equatable, Sendable {
     private var gracePeriod: Duration {
         guard policy.hasGapAtExpiry else { return .zero }
         // If the last leader dies just as the token expires, our request to it must time out before we may fetch.
-        return isStoreUnavailable ? Schedule.weComGrace + Schedule.answerWait : Schedule.weComGrace
+        return isStoreUnavailable ? Schedule.weComGrace + Schedule.responseWait : Schedule.weComGrace
     }
 
     private func promisedTimeLeft(of credential: Credential, at now: Instant) -> Duration {
@@ -124,8 +124,8 @@ package struct CredentialState: Equatable, Sendable {
             version: Record.version(holding: credential),
             epoch: credential?.epoch ?? 0,
             fingerprint: credential?.fingerprint,
-            left: lifeLeft(at: now),
-            life: credential?.life,
+            left: remainingLifetime(at: now),
+            lifetime: credential?.lifetime,
             age: credential.map { now - $0.fetchedAt },
             isInDoubt: showsDoubt(at: now),
             lastFailure: lastFailure,
@@ -166,7 +166,7 @@ package struct CredentialState: Equatable, Sendable {
         }
     }
 
-    private func lifeLeft(at now: Instant) -> Duration? {
+    private func remainingLifetime(at now: Instant) -> Duration? {
         guard let credential else { return nil }
         return works(at: now) ? (credential.expiresAt - now).atLeastZero : .zero
     }

@@ -36,7 +36,7 @@ package struct CredentialStatus: Equatable, Sendable {
     /// The remaining lifetime, or zero if it counts as dead.
     package var left: Duration?
     /// The lifetime that WeChat gave it.
-    package var life: Duration?
+    package var lifetime: Duration?
     /// The time since it was fetched.
     package var age: Duration?
     /// Whether it is dead, or a call may have replaced it.

@@ -37,7 +37,7 @@ package struct Snapshot: Sendable {
             }
         case .unpublish(let id):
             remove(id)
-        case .send, .call, .probe, .forward, .answer, .note:
+        case .send, .call, .probe, .forward, .respond, .note:
             break
         }
     }
@@ -75,7 +75,7 @@ package struct Snapshot: Sendable {
 
         let blocked = missingParent(of: id, at: now) ?? state
         let nextAttempt = blocked.nextAttempt ?? now
-        return .missing(obstacle(to: blocked, at: now), retryAfter: max(nextAttempt - now, .seconds(1)))
+        return .missing(unavailability(to: blocked, at: now), retryAfter: max(nextAttempt - now, .seconds(1)))
     }
 
     /// The app whose current token this is, or whose token it was less than `overlap` ago.
@@ -93,7 +93,7 @@ package struct Snapshot: Sendable {
         return parent.reading(staleAt: node.staleAt, at: now) == nil ? parent : nil
     }
 
-    private func obstacle(to state: CredentialState, at now: Instant) -> Obstacle? {
+    private func unavailability(to state: CredentialState, at now: Instant) -> Unavailability? {
         if let failure = state.lastFailure { return .fetchFailed(failure) }
         guard !node.isDraining else { return nil }
         if let alarm = storeOrLeaseAlarm(at: now) { return .alarm(alarm) }
@@ -165,10 +165,10 @@ package struct Snapshot: Sendable {
     /// A node that starts during a store outage cannot get classic tokens. It stays not ready, so that callers use the
     /// other nodes, until their tokens must have expired too.
     private func awaitsAnyToken(at now: Instant) -> Bool {
-        let hasGivenUpOnStore = node.isStoreUnavailable && now.sinceOrigin >= Schedule.classicLife
+        let hasGivenUpOnStore = node.isStoreUnavailable && now.sinceOrigin >= Schedule.classicLifetime
         return credentials.values.contains { state in
-            let isHopeless = hasGivenUpOnStore && state.policy.fetchRotates
-            return state.isAwaited && !isHopeless
+            let cannotBeFetched = hasGivenUpOnStore && state.policy.fetchRotates
+            return state.isAwaited && !cannotBeFetched
         }
     }
 
@@ -188,10 +188,10 @@ package struct Snapshot: Sendable {
             alarms.append(alarm)
         }
         if now < node.foreignDataUntil {
-            alarms.append(.foreignWriting)
+            alarms.append(.foreignData)
         }
         if let duplicate = node.duplicateName, now < duplicate.until {
-            alarms.append(.nameContested(address: duplicate.address))
+            alarms.append(.duplicateNodeName(address: duplicate.address))
         }
         if node.reportsOnApps(at: now) {
             alarms += clusterAlarms(at: now)
@@ -220,7 +220,7 @@ package struct Snapshot: Sendable {
 
     private func storeOrLeaseAlarm(at now: Instant) -> ClusterAlarm? {
         if let rejection = node.storeRejection {
-            return isSingleNode ? .stateFile(rejection) : .storeRefuses(rejection)
+            return isSingleNode ? .stateFile(rejection) : .storeRejecting(rejection)
         }
         if !node.isStoreReachable {
             return isSingleNode ? .stateFile(nil) : .storeUnreachable(cause: node.tickError)

@@ -4,7 +4,7 @@ package enum TokenReading: Equatable, Sendable {
     /// There is no valid credential.
     ///
     /// The values are the reason, if known, and the time until the next call (at least 1 s).
-    case missing(Obstacle?, retryAfter: Duration)
+    case missing(Unavailability?, retryAfter: Duration)
     case unknownApp
 }
 
@@ -20,7 +20,7 @@ package struct Reading: Equatable, Sendable {
 }
 
 /// Why a node has no credential to serve.
-package enum Obstacle: Hashable, Sendable {
+package enum Unavailability: Hashable, Sendable {
     /// The last call for the credential failed.
     case fetchFailed(FetchFailure)
     /// A problem with the node or the cluster prevents any call.

@@ -17,9 +17,9 @@ package indirect enum ConnectionFailure: Hashable, Codable, Sendable {
     /// Connecting or authenticating to the server at this `host:port` failed.
     case server(address: String, cause: StoreError)
     case hostUnknown
-    case refused
+    case connectionRefused
     case closed
-    case noAnswer
+    case noResponse
     /// We closed the connection because we received data that was not a reply to any of our commands.
     case unexpectedReply
     case tls(TLSReason)
@@ -28,7 +28,7 @@ package indirect enum ConnectionFailure: Hashable, Codable, Sendable {
     ///
     /// `cause` is the error of the last sentinel that failed.
     case noSentinel(cause: StoreError)
-    case sentinelsRefuse
+    case rejectedBySentinels
     case unknownMaster(name: String)
 
     /// An error of the system or a library that has no case of its own.

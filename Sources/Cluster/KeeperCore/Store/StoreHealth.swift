@@ -43,7 +43,7 @@ struct StoreHealth {
         failingSince = since
     }
 
-    mutating func writeWasRefused(_ newRejection: StoreRejection, _ context: inout NodeContext) {
+    mutating func writeWasRejected(_ newRejection: StoreRejection, _ context: inout NodeContext) {
         if newRejection != rejection {
             context.note(.storeFailed(.rejected(newRejection)))
         }

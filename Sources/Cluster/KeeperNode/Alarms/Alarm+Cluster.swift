@@ -16,13 +16,13 @@ extension Alarm {
             break
         case .storeUnreachable:
             hiddenSubjects = [Subject(.noLeader)]
-        case .storeRefuses(let rejection):
+        case .storeRejecting(let rejection):
             hiddenSubjects = [Subject(.noLeader)]
             remedy = String(describing: rejection.redisReason)
-        case .foreignWriting:
+        case .foreignData:
             isUrgent = true
             isLogged = true
-        case .nameContested, .moreDifferences:
+        case .duplicateNodeName, .moreDifferences:
             isLogged = true
         case .differs(let difference, _, _):
             subject.name = difference.item?.name
@@ -38,7 +38,7 @@ extension Alarm {
             isUrgent = alarm.kind == .stopped
             remedy = failure.remedy
             explainedBy = Subject(.noToken, about: id)
-        case .addressRefused(_, let failure):
+        case .addressRejected(_, let failure):
             isUrgent = true
             isLogged = true
             remedy = failure.remedy
@@ -60,7 +60,7 @@ extension ClusterAlarm {
     /// See `Alarm.Subject.topic`.
     var topic: Kind {
         switch kind {
-        case .storeRefuses: .storeUnreachable
+        case .storeRejecting: .storeUnreachable
         case .stopped: .failing
         default: kind
         }

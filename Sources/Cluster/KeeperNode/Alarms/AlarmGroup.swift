@@ -35,7 +35,7 @@ struct AlarmGroup {
         guard alarms.count > 1, var error = first.failure?.weChatError else { return first }
         error.app = nil
         error.requestID = nil
-        return first.replacingFailure(with: FetchFailure(refusedWith: error))
+        return first.replacingFailure(with: FetchFailure(rejectedWith: error))
     }
 
     /// Divides alarms into groups.

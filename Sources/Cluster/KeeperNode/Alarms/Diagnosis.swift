@@ -73,8 +73,8 @@ package struct Diagnosis: Sendable {
 
         // Report that a node cannot reach WeChat only if no alarm gives a more specific cause.
         if !coreAlarms.contains(where: \.namesItsCause) {
-            let unfit = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
-            problems += unfit.map { ClusterProblem(message: .nodeUnfit($0.member.name)) }
+            let cutOff = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
+            problems += cutOff.map { ClusterProblem(message: .nodeCannotReachWeChat($0.member.name)) }
         }
         return problems.sorted { $0.message.severity > $1.message.severity }
     }
@@ -130,7 +130,7 @@ extension ClusterAlarm {
     fileprivate var withoutDetailsOfTheCall: ClusterAlarm {
         if var error = failure?.weChatError {
             error.requestID = nil
-            return replacingFailure(with: FetchFailure(refusedWith: error))
+            return replacingFailure(with: FetchFailure(rejectedWith: error))
         }
         if case .unreachable = failure?.reason {
             return replacingFailure(with: FetchFailure(.unreachable(detail: nil)))

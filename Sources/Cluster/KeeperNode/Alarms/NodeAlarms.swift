@@ -13,7 +13,7 @@ final class NodeAlarms: Sendable {
         /// The alarm ends then, because there may never be another call that clears it.
         let until: Instant
 
-        var alarm: ClusterAlarm { .addressRefused(CredentialID(app), failure) }
+        var alarm: ClusterAlarm { .addressRejected(CredentialID(app), failure) }
     }
 
     /// `scripts.lua` ignores a node whose entry exceeds 8 KB, which is about 6 KB before encryption and Base64.

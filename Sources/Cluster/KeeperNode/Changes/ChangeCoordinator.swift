@@ -60,9 +60,9 @@ struct ChangeCoordinator: Sendable {
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
         case .issued:
             return
-        case .refused(let rejection) where rejection.reaction == .stop:
-            throw .secretRefused(rejection.failure)
-        case .refused(let rejection):
+        case .rejected(let rejection) where rejection.reaction == .stop:
+            throw .secretRejected(rejection.failure)
+        case .rejected(let rejection):
             guard request.isForced else { throw .secretUnchecked(rejection.failure) }
         case .notSent(let failure), .unknown(let failure, _):
             guard request.isForced else { throw .secretUnchecked(failure) }

@@ -71,7 +71,7 @@ struct HistoryWriter: Sendable {
                 return
             } catch {
                 if !hasWarned {
-                    logger.log(.historyUnwritten(cause: error.message))
+                    logger.log(.historyWriteFailed(cause: error.message))
                     hasWarned = true
                 }
                 try? await Task.sleep(for: Self.retryPause)

@@ -14,7 +14,7 @@ struct ActionPerformer: Sendable {
     let fingerprints: Keyring
     let inventories: InventoryMonitor
     let alarms: NodeAlarms
-    let facts: ProcessFacts
+    let facts: ProcessDetails
     let schedule: Schedule
     let clock: NodeClock
     /// Throttled, because during a store outage a node may keep asking a dead leader for a whole day.
@@ -31,7 +31,7 @@ struct ActionPerformer: Sendable {
             .probed(probe.credentialID, await check(probe))
         case .forward(let forward):
             .forwarded(forward, await send(forward))
-        case .answer, .note, .publish, .publishAll, .unpublish:
+        case .respond, .note, .publish, .publishAll, .unpublish:
             preconditionFailure("this action needs no I/O")
         }
     }

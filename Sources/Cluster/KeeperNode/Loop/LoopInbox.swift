@@ -63,9 +63,9 @@ struct LoopInbox: Sendable {
     ///
     /// Returns nil if the task is cancelled or the loop ends first.
     func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse? {
-        let (answers, caller) = AsyncStream<RefreshResponse>.makeStream()
+        let (responses, caller) = AsyncStream<RefreshResponse>.makeStream()
         guard post(.refresh(request, isForwarded: isForwarded, caller: caller)) else { return nil }
-        return await answers.first { _ in true }
+        return await responses.first { _ in true }
     }
 
     /// Ends the loop once it has handled the queued inputs.

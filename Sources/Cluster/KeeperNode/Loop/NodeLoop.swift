@@ -83,7 +83,7 @@ struct NodeLoop: Sendable {
         case .refresh(let request, let isForwarded, let caller):
             lastWaiterID += 1
             callers[lastWaiterID] = caller
-            handle(.asked(lastWaiterID, request, isForwarded: isForwarded), in: &group)
+            handle(.refreshRequested(lastWaiterID, request, isForwarded: isForwarded), in: &group)
         case .operatorRequest(let entry):
             // Backdate the entry by a millisecond, so that it sorts before its effect.
             reporter.auditAndRecord(entry, at: node.storeTime(at: clock.now - .milliseconds(1)))
@@ -120,11 +120,11 @@ struct NodeLoop: Sendable {
             group.addTask { [performer, reporter, clock, inbox] in
                 let event = await performer.perform(action, decidedAt: now)
                 let duration = clock.now - now
-                reporter.measurements.withLock { $0.count(action, answeredBy: event, after: duration) }
+                reporter.measurements.withLock { $0.count(action, completedBy: event, after: duration) }
                 inbox.post(.event(event))
             }
-        case .answer(let waiterID, let answer):
-            callers.removeValue(forKey: waiterID)?.yield(answer)
+        case .respond(let waiterID, let response):
+            callers.removeValue(forKey: waiterID)?.yield(response)
         case .note(let notice):
             reporter.report(notice, storeTime: node.storeTime(at: now))
             if notice == .storeReplaced {

@@ -10,11 +10,11 @@ extension ClusterAlarm {
             reason.message
         case .storeUnreachable(let cause):
             .redisUnreachable(cause: cause?.message)
-        case .storeRefuses(let rejection):
+        case .storeRejecting(let rejection):
             rejection.message
         case .stateFile(let rejection):
             rejection?.message ?? .diskSlow
-        case .foreignWriting:
+        case .foreignData:
             Message(
                 code: "redis-foreign-data",
                 severity: .warning,
@@ -43,7 +43,7 @@ extension ClusterAlarm {
                     zh: "如果超过 10 秒仍未恢复，请查看各节点的日志"
                 )
             )
-        case .nameContested(let address):
+        case .duplicateNodeName(let address):
             Message(
                 code: "duplicate-node-name",
                 severity: .warning,
@@ -107,7 +107,7 @@ extension ClusterAlarm {
             )
         case .stopped(let app, let failure), .failing(let app, let failure):
             .renewalFailed(app, cause: failure.message)
-        case .addressRefused(_, let failure):
+        case .addressRejected(_, let failure):
             failure.message
         case .externalRotation(_, let isSingleNode):
             isSingleNode ? .externalRotationOnSingleNode : .externalRotation

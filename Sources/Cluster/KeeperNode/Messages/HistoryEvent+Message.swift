@@ -24,13 +24,13 @@ extension HistoryEvent {
                 severity: .warning,
                 summary: Localized(en: "lost the lease", zh: "租约已失效，不再是 leader")
             )
-        case .fetched(let app, _, let life):
+        case .fetched(let app, _, let lifetime):
             Message(
                 code: "fetched",
                 severity: .info,
                 summary: Localized(
-                    en: "fetched a new \(app.noun), valid for \(life)",
-                    zh: "获取 \(app.noun) 成功，有效期 \(life)"
+                    en: "fetched a new \(app.noun), valid for \(lifetime)",
+                    zh: "获取 \(app.noun) 成功，有效期 \(lifetime)"
                 )
             )
         case .fetchFailed(let app, _, let failure, let wait):
@@ -114,7 +114,7 @@ extension Notice.Resignation {
             Localized(en: "requested by an operator", zh: "手动切换 leader")
         case .cannotReachWeChat:
             Localized(en: "the node cannot reach WeChat, or its IP address was rejected", zh: "该节点调用微信接口失败")
-        case .secretRefused:
+        case .secretRejected:
             Localized(
                 en: "WeChat rejected the node's AppSecret, and another node has a different one",
                 zh: "该节点的 AppSecret 被微信拒绝，而其他节点配置的 AppSecret 不同"

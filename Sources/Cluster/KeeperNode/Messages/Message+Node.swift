@@ -101,7 +101,7 @@ extension Message {
 
     // MARK: Background work
 
-    package static func historyUnwritten(cause: Message) -> Message {
+    package static func historyWriteFailed(cause: Message) -> Message {
         Message(
             code: "history-write-failed",
             severity: .warning,
@@ -110,7 +110,7 @@ extension Message {
         )
     }
 
-    package static func mirrorUnwritten(cause: Message) -> Message {
+    package static func mirrorWriteFailed(cause: Message) -> Message {
         Message(
             code: "mirror-write-failed",
             severity: .warning,
@@ -135,7 +135,7 @@ extension Message {
         )
     )
 
-    package static func nodeUnfit(_ node: NodeName) -> Message {
+    package static func nodeCannotReachWeChat(_ node: NodeName) -> Message {
         Message(
             code: "node-cannot-reach-wechat",
             severity: .warning,

@@ -2,7 +2,7 @@ package import KeeperCore
 package import Localization
 import WeChatAPI
 
-extension Obstacle {
+extension Unavailability {
     package var message: Message {
         switch self {
         case .fetchFailed(let failure): failure.message

@@ -27,17 +27,17 @@ struct PeerClient: Sendable {
     /// Forwards a refresh, with a timeout of `Forward.timeout` per attempt.
     func send(_ forward: Forward) async throws(Message) -> RefreshResponse {
         let reply = try await ask(.refresh(forward.request), of: forward.node, timeout: forward.timeout)
-        guard case .answer(let answer) = reply else {
+        guard case .response(let response) = reply else {
             throw .forwardFailed(to: forward.node, error: "unexpected response")
         }
-        return answer
+        return response
     }
 
     /// Asks the leader to step down on behalf of a client.
     ///
     /// A request that may have arrived is not retried.
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
-        let timeout = NodeService.stepDownTimeout + Schedule.answerWait
+        let timeout = NodeService.stepDownTimeout + Schedule.responseWait
         let reply = try await ask(.stepDown(client: client), of: leader, timeout: timeout)
         guard case .stepDown(let outcome) = reply else {
             throw .forwardFailed(to: leader, error: "unexpected response")
@@ -54,7 +54,7 @@ struct PeerClient: Sendable {
 
     /// Asks a node for the digest that its heartbeats would carry, and returns nil if it does not respond.
     func inventoryDigest(of node: Member) async -> Fingerprint? {
-        let reply = try? await ask(.inventoryDigest, of: node, timeout: Schedule.answerWait)
+        let reply = try? await ask(.inventoryDigest, of: node, timeout: Schedule.responseWait)
         guard case .inventoryDigest(let digest) = reply else { return nil }
         return digest
     }
@@ -81,14 +81,14 @@ struct PeerClient: Sendable {
     }
 
     private func ask(
-        _ question: PeerRequest.Question,
+        _ operation: PeerRequest.Operation,
         of node: Member,
         timeout: Duration
     ) async throws(Message) -> PeerRequest.Reply {
         var theirTime = clock.now
 
         for _ in 1...Self.maxAttempts {
-            let request = PeerRequest(question: question, recipient: node.incarnation, time: theirTime)
+            let request = PeerRequest(operation: operation, recipient: node.incarnation, time: theirTime)
             let response = try await post(request, to: node, timeout: timeout)
 
             guard let reply: PeerRequest.Reply = keyring.decryptJSON(response.text, context: request.replyContext)
@@ -99,7 +99,7 @@ struct PeerClient: Sendable {
                 throw .forwardFailed(to: node, error: error)
             }
             switch reply {
-            case .answer, .inventory, .inventoryDigest, .stepDown, .caughtUp: return reply
+            case .response, .inventory, .inventoryDigest, .stepDown, .caughtUp: return reply
             case .wrongTime(let correctTime): theirTime = correctTime
             case .wrongRecipient: throw .forwardFailed(to: node, error: "another process is now using its address")
             }
@@ -117,7 +117,7 @@ struct PeerClient: Sendable {
                 body: Array(keyring.encryptJSON(request, context: PeerRequest.context).utf8),
                 caFile: caFile
             )
-            post.responseLimit = request.question.maxReplyBytes
+            post.responseLimit = request.operation.maxReplyBytes
             return try await CurlClient.shared.send(post, timeout: timeout)
         } catch {
             throw .forwardFailed(to: node, error: "\(error)")

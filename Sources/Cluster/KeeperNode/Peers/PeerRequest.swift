@@ -9,7 +9,7 @@ import KeeperRegistry
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 struct PeerRequest: Codable {
-    enum Question: Codable {
+    enum Operation: Codable {
         case refresh(RefreshRequest)
         case inventory
         case inventoryDigest
@@ -32,7 +32,7 @@ struct PeerRequest: Codable {
     }
 
     enum Reply: Codable, Equatable {
-        case answer(RefreshResponse)
+        case response(RefreshResponse)
         case inventory(Inventory)
         case inventoryDigest(Fingerprint)
         case stepDown(StepDownOutcome)
@@ -47,7 +47,7 @@ struct PeerRequest: Codable {
 
     static let context = "request"
 
-    var question: Question
+    var operation: Operation
     var recipient: Incarnation
     /// The sender's estimate of the recipient's `PeerClock`.
     var time: Instant

@@ -9,7 +9,7 @@ import Synchronization
 ///
 /// `PeerRequest` describes how they are protected.
 package final class PeerResponder: Sendable {
-    /// The path for every `PeerRequest.Question`, not only for a refresh.
+    /// The path for every `PeerRequest.Operation`, not only for a refresh.
     package static let path = "/internal/refresh"
     package static let maxRequestBytes = 2048
 
@@ -30,7 +30,7 @@ package final class PeerResponder: Sendable {
     }
 
     /// Returns the encrypted reply, or nil unless the body is a new request from a node of this cluster.
-    package func answer(_ body: [UInt8]) async -> [UInt8]? {
+    package func respond(to body: [UInt8]) async -> [UInt8]? {
         guard let request = decrypt(body) else { return nil }
         guard request.recipient == node.state.me.incarnation else { return encrypt(.wrongRecipient, for: request) }
 
@@ -40,7 +40,7 @@ package final class PeerResponder: Sendable {
 
         let isNew = nonces.withLock { $0.admit(request.nonce, at: now) }
         guard isNew else { return nil }
-        return encrypt(await reply(to: request.question), for: request)
+        return encrypt(await reply(to: request.operation), for: request)
     }
 
     /// Decrypts a request.
@@ -51,14 +51,14 @@ package final class PeerResponder: Sendable {
         return keyring.decryptJSON(String(utf8: body), context: PeerRequest.context)
     }
 
-    private func reply(to question: PeerRequest.Question) async -> PeerRequest.Reply {
-        switch question {
+    private func reply(to operation: PeerRequest.Operation) async -> PeerRequest.Reply {
+        switch operation {
         case .refresh(let request):
             logger.debug(
                 "forwarded refresh",
                 metadata: ["app.id": "\(request.credentialID)", "request": "\(request.trace ?? "")"]
             )
-            return .answer(await node.refresh(request, isForwarded: true))
+            return .response(await node.refresh(request, isForwarded: true))
         case .inventory:
             return .inventory(node.inventory)
         case .inventoryDigest:

@@ -82,7 +82,7 @@ package struct NodeMetrics: Sendable {
     }
 
     /// Counts a finished tick, call to WeChat or request to another node, and ignores every other action.
-    mutating func count(_ action: Action, answeredBy event: Event, after duration: Duration) {
+    mutating func count(_ action: Action, completedBy event: Event, after duration: Duration) {
         switch (action, event) {
         case (.send(.tick), .replied(_, let result)):
             ticks.record(duration)
@@ -95,9 +95,9 @@ package struct NodeMetrics: Sendable {
         case (.probe, .probed(_, let outcome)):
             calls.record(duration)
             callResults["probe", default: LabeledCounter()].increment(CallResult(outcome))
-        case (.forward, .forwarded(_, let answer)):
+        case (.forward, .forwarded(_, let response)):
             forwards.record(duration)
-            forwardResults.increment(ForwardResult(answer))
+            forwardResults.increment(ForwardResult(response))
         default:
             break
         }
@@ -113,7 +113,7 @@ extension NodeMetrics.CallResult {
         self =
             switch outcome {
             case .issued: .succeeded
-            case .refused: .rejected
+            case .rejected: .rejected
             case .notSent: .notSent
             case .unknown: .unknown
             }
@@ -123,18 +123,18 @@ extension NodeMetrics.CallResult {
         self =
             switch outcome {
             case .alive, .dead: .succeeded
-            case .refused: .rejected
+            case .rejected: .rejected
             case .inconclusive: .unknown
             }
     }
 }
 
 extension NodeMetrics.ForwardResult {
-    fileprivate init(_ answer: RefreshResponse?) {
+    fileprivate init(_ response: RefreshResponse?) {
         self =
-            switch answer {
+            switch response {
             case .token: .token
-            case .tooSoon, .refused, .unreachable, .unknownApp, .lacksParentToken: .rejected
+            case .tooSoon, .rejected, .unreachable, .unknownApp, .lacksParentToken: .rejected
             case nil, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: .failed
             }
     }

@@ -77,7 +77,7 @@ final class Reporter: Sendable {
     private func reportFetch(of credential: Credential, for id: CredentialID, took: Duration, at storeTime: Instant?) {
         lastErrcodes.withLock { $0[id] = nil }
         let entry = HistoryEntry(
-            .fetched(id, credential.cause, life: credential.life),
+            .fetched(id, credential.cause, lifetime: credential.lifetime),
             app: id,
             fingerprint: credential.fingerprint,
             tookMs: took.milliseconds

@@ -7,8 +7,8 @@ import KeeperNode
 /// Caches the health response, because the endpoint is unauthenticated and computing it checks every app.
 actor HealthCache {
     // A response is cached far longer than it takes to compute: 2 ms with one app, and 250 ms with 10 000.
-    private static let minLife = Duration.milliseconds(2)
-    private static let lifePerCredential = Duration.microseconds(25)
+    private static let minTTL = Duration.milliseconds(2)
+    private static let ttlPerCredential = Duration.microseconds(25)
 
     private let node: any NodeAPI
     private var latest: Response?
@@ -30,7 +30,7 @@ actor HealthCache {
         let response = Response(json: document, status: document.ready ? .ok : .serviceUnavailable)
 
         latest = response
-        validUntil = now + Self.minLife + Self.lifePerCredential * snapshot.credentials.count
+        validUntil = now + Self.minTTL + Self.ttlPerCredential * snapshot.credentials.count
         return response
     }
 }

@@ -25,7 +25,7 @@ extension Message {
         )
     }
 
-    package static func stepDownUnanswered(cause: Message) -> Message {
+    package static func stepDownGotNoResponse(cause: Message) -> Message {
         Message(
             code: "step-down.no-response",
             severity: .info,

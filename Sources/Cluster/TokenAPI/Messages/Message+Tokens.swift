@@ -40,7 +40,7 @@ extension Message {
         )
     }
 
-    package static func ticketNotKept(_ type: TicketType, app: String) -> Message {
+    package static func ticketNotConfigured(_ type: TicketType, app: String) -> Message {
         let name = type.rawValue
         return Message(
             code: "ticket-not-configured",

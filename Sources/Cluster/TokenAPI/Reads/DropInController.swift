@@ -191,8 +191,8 @@ struct DropInController: Sendable {
         do {
             reading = try tokens.serve(app, ticket: app.ticketType(named: name))
         } catch {
-            let isCallersMistake = error.status != .serviceUnavailable
-            throw isCallersMistake ? .weChat(40_097, error.message) : error
+            let isCallerError = error.status != .serviceUnavailable
+            throw isCallerError ? .weChat(40_097, error.message) : error
         }
         var json = JSONWriter.success
         json.add("ticket", reading.credential.token.secret)

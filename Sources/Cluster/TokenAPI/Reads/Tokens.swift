@@ -39,8 +39,8 @@ package final class Tokens: Sendable {
         switch node.read(id) {
         case .token(let reading):
             return reading
-        case .missing(let obstacle, let wait):
-            throw Self.unavailable(id, of: app, cause: obstacle?.message, wait: wait, status: .serviceUnavailable)
+        case .missing(let unavailability, let wait):
+            throw Self.unavailable(id, of: app, cause: unavailability?.message, wait: wait, status: .serviceUnavailable)
         case .unknownApp:
             throw APIError(.notFound, .appNotFound)
         }
@@ -91,7 +91,7 @@ package final class Tokens: Sendable {
             )
         case .tooSoon(let wait):
             throw APIError(.tooManyRequests, .refreshTooSoon(wait: wait), retryAfter: wait)
-        case .refused(let cause, let wait):
+        case .rejected(let cause, let wait):
             throw Self.unavailable(CredentialID(app.id), of: app, cause: cause.message, wait: wait, status: .badGateway)
         case .unreachable(let cause, let wait):
             throw Self.unavailable(
@@ -139,7 +139,7 @@ extension App {
         guard let type = known.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
             throw APIError(.badRequest, .unknownTicketType(known: known))
         }
-        guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotKept(type, app: label)) }
+        guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotConfigured(type, app: label)) }
         return type
     }
 }

@@ -5,9 +5,9 @@ package import Localization
 /// The reasons for rejecting a change to an app or a client.
 extension Message {
     /// Each error in the list names its configuration key.
-    package static func changeHasMistakes(_ mistakes: [Localized]) -> Message {
-        let english = mistakes.map { $0.text(in: .english) }.joined(separator: "\n")
-        let chinese = mistakes.map { $0.text(in: .chinese) }.joined(separator: "\n")
+    package static func changeInvalid(_ errors: [Localized]) -> Message {
+        let english = errors.map { $0.text(in: .english) }.joined(separator: "\n")
+        let chinese = errors.map { $0.text(in: .chinese) }.joined(separator: "\n")
         return Message(
             code: "change-invalid",
             severity: .info,
@@ -67,7 +67,7 @@ extension Message {
         )
     }
 
-    package static let changedMeanwhile = Message(
+    package static let versionConflict = Message(
         code: "version-conflict",
         severity: .info,
         summary: Localized(
@@ -114,7 +114,7 @@ extension Message {
     }
 
     /// The advice of the cause is left out, because it is for a secret that is already in use.
-    package static func newSecretRefused(cause: Message) -> Localized {
+    package static func newSecretRejected(cause: Message) -> Localized {
         Localized(
             en: "\(cause); check the appid, and copy the secret again from WeChat's console",
             zh: "\(cause)。请核对 appid，并从微信后台重新复制 AppSecret"
@@ -137,7 +137,7 @@ extension Message {
         )
     }
 
-    package static func changeImpossible(cause: Message) -> Message {
+    package static func changeFailed(cause: Message) -> Message {
         Message(
             code: "change-failed",
             severity: .warning,

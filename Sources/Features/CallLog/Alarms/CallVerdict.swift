@@ -4,7 +4,7 @@ enum CallVerdict {
     /// The call failed only because of the user that it was about, so the app itself works.
     case aboutOneUser
     /// The path's quota is used up until the day ends or an operator resets it.
-    case quotaUsedUp
+    case quotaExceeded
     /// The path was called too often in this minute or hour.
     case tooFrequent
     case failure
@@ -39,9 +39,9 @@ enum CallVerdict {
         self =
             switch errcode {
             case 45_009 where isWeCom: .tooFrequent
-            case 45_009: .quotaUsedUp
+            case 45_009: .quotaExceeded
             // The quota of mass messages.
-            case 45_028 where !isWeCom: .quotaUsedUp
+            case 45_028 where !isWeCom: .quotaExceeded
             case 45_011 where call.path == Self.loginPath: .aboutOneUser
             case 45_011: .tooFrequent
             case 45_033 where isWeCom: .tooFrequent

@@ -54,7 +54,7 @@ struct TrafficMonitor {
         guard let error = writeErrors.debounce(unexplainedError, at: now) else {
             return AlarmBoard.Alarms(shared: alarms)
         }
-        return AlarmBoard.Alarms(own: alarms + [.callsUnrecorded(node, error)])
+        return AlarmBoard.Alarms(own: alarms + [.callLogFailing(node, error)])
     }
 
     /// Returns false if the store cannot be read.

@@ -52,13 +52,13 @@ struct TrafficWatch {
             latest = call.at
         }
         if let latest {
-            forgetWhatIsOver(at: min(latest, now))
+            removeExpired(at: min(latest, now))
         }
     }
 
     /// Returns the current alarms, calling `clients` to find out who used up a quota.
     mutating func alarms(at now: Date, clients: (Quota) -> [FailedCalls.Share]) -> [Alarm] {
-        forgetWhatIsOver(at: now)
+        removeExpired(at: now)
         seenUntil = seenUntil.filter { now - $0.value < Schedule.day }
 
         let oldestRejections = rejections.sorted { ($0.value.start, $0.key.path) < ($1.value.start, $1.key.path) }
@@ -69,7 +69,7 @@ struct TrafficWatch {
                 cause: rejection.last.cause,
                 clients: clients(quota)
             )
-            return Alarm.quotaUsedUp(calls, isDaily: rejection.isDaily)
+            return Alarm.quotaExceeded(calls, isDaily: rejection.isDaily)
         }
         let oldestStreaks = streaks.sorted { ($0.value.start, $0.key) < ($1.value.start, $1.key) }
         let failureAlarms = oldestStreaks.compactMap { app, streak in streak.alarm(about: app, at: now) }
@@ -88,7 +88,7 @@ struct TrafficWatch {
             }
         case .aboutOneUser:
             streaks[app]?.addSuccess(call)
-        case .quotaUsedUp:
+        case .quotaExceeded:
             noteRejection(call, of: quota, isDaily: true)
         case .tooFrequent:
             noteRejection(call, of: quota, isDaily: false)
@@ -110,7 +110,7 @@ struct TrafficWatch {
         rejections[quota] = Rejection(start: known.start, last: call, isDaily: isDaily)
     }
 
-    private mutating func forgetWhatIsOver(at now: Date) {
+    private mutating func removeExpired(at now: Date) {
         streaks = streaks.filter { !$0.value.isOver(at: now) }
         rejections = rejections.filter { _, rejection in
             guard rejection.isDaily else { return now - rejection.last.at < Self.frequencyAlarmTime }

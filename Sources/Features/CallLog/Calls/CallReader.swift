@@ -36,7 +36,7 @@ actor CallReader {
         return RecentCalls(succeeded: succeeded, failed: failed)
     }
 
-    func forgetIfUnused() async {
+    func evictIfUnused() async {
         await reads.removeStale()
         guard .now - lastAskedAt > Self.idleTime else { return }
         copies = [:]

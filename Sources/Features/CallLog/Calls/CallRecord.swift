@@ -54,7 +54,7 @@ package struct CallRecord: Hashable, Sendable {
 // MARK: Summaries
 
 extension CallRecord {
-    private struct Likeness: Hashable {
+    private struct GroupKey: Hashable {
         let key: UsageKey
         let cause: FailedCalls.Cause
     }
@@ -63,15 +63,15 @@ extension CallRecord {
     ///
     /// Calls without an app are skipped.
     static func summaries(of calls: some Sequence<CallRecord>) -> [CallRecord] {
-        var summaries: [Likeness: CallRecord] = [:]
+        var summaries: [GroupKey: CallRecord] = [:]
         for var call in calls where !call.app.isEmpty {
-            let likeness = Likeness(
+            let groupKey = GroupKey(
                 key: UsageKey(client: call.client, app: call.app, path: call.path),
                 cause: call.cause
             )
-            call.count += summaries[likeness]?.count ?? 0
+            call.count += summaries[groupKey]?.count ?? 0
             call.rid = nil
-            summaries[likeness] = call
+            summaries[groupKey] = call
         }
         return summaries.values.sorted { $0.at < $1.at }
     }

@@ -6,8 +6,8 @@ import Storage
 /// Alarms about the call log, the usage statistics and failing calls.
 extension Alarm {
     /// WeChat rejects a path because it was called too often: today, or else in this minute or hour.
-    package static func quotaUsedUp(_ calls: FailedCalls, isDaily: Bool) -> Alarm {
-        let message: Message = isDaily ? .quotaUsedUp(by: calls) : .calledTooOften(by: calls)
+    package static func quotaExceeded(_ calls: FailedCalls, isDaily: Bool) -> Alarm {
+        let message: Message = isDaily ? .quotaExceeded(by: calls) : .calledTooOften(by: calls)
         var alarm = Alarm(message, about: CredentialID(calls.app), name: calls.path, isUrgent: isDaily)
         alarm.remedy = isDaily ? "daily" : nil
         return alarm
@@ -19,15 +19,15 @@ extension Alarm {
     }
 
     /// The store rejects the call log and the usage.
-    package static func callsUnrecorded(_ node: NodeName, _ error: StoreError) -> Alarm {
-        var alarm = Alarm(.callsUnrecorded(on: node, because: error))
+    package static func callLogFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
+        var alarm = Alarm(.callLogFailing(on: node, because: error))
         alarm.isLogged = false
         return alarm
     }
 }
 
 extension Message {
-    static func quotaUsedUp(by calls: FailedCalls) -> Message {
+    static func quotaExceeded(by calls: FailedCalls) -> Message {
         let clients = calls.clientList
         return Message(
             code: "quota-exceeded",
@@ -104,7 +104,7 @@ extension Message {
     }
 
     /// Pass nil for `node` in that node's own log.
-    package static func callsUnrecorded(on node: NodeName?, because error: StoreError) -> Message {
+    package static func callLogFailing(on node: NodeName?, because error: StoreError) -> Message {
         let cause = error.message(for: feature)
         return Message(
             code: "call-log-failing",

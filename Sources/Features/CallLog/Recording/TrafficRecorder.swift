@@ -37,7 +37,7 @@ package final class TrafficRecorder: Sendable {
     private let node: String
     private let callLogger: Logger?
     private let notes = Mutex(Notes())
-    private let visits = Mutex(RecentKeyUses())
+    private let recentKeyUses = Mutex(RecentKeyUses())
 
     /// Creates a recorder that also logs a line for each call to `callLogger`, if there is one.
     init(node: NodeName, callLogger: Logger?) {
@@ -75,7 +75,7 @@ package final class TrafficRecorder: Sendable {
     /// Records the address from which a key was used.
     /// - Parameter address: Resolves the caller's address from `peer` and `forwardedFor`. It is rarely called.
     package func noteUse(ofKey digest: [UInt8], peer: IPAddress, forwardedFor: String?, address: () -> IPAddress) {
-        let isNew = visits.withLock { $0.note(key: digest, peer: peer, forwardedFor: forwardedFor) }
+        let isNew = recentKeyUses.withLock { $0.note(key: digest, peer: peer, forwardedFor: forwardedFor) }
         guard isNew else { return }
         let keyUse = KeyUse(address: address(), at: .now)
         notes.withLock { notes in
@@ -84,7 +84,7 @@ package final class TrafficRecorder: Sendable {
     }
 
     func take() -> Notes {
-        visits.withLock { $0.forgetIfDue(at: .now) }
+        recentKeyUses.withLock { $0.resetIfDue(at: .now) }
         return notes.withLock { notes in
             let taken = notes
             notes = Notes()

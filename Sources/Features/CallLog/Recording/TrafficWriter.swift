@@ -8,7 +8,7 @@ import Synchronization
 /// Writes the recorder's data to the store.
 ///
 /// Counts and calls are sent at most once. After an error we cannot know whether they arrived, so they are dropped
-/// along with the rest of that round. The store may therefore miss some, but never has duplicates. Sightings are safe
+/// along with the rest of that round. The store may therefore miss some, but never has duplicates. Key uses are safe
 /// to write twice, so they are kept for the next round.
 struct TrafficWriter {
     /// Nil if the last write succeeded.
@@ -107,7 +107,7 @@ struct TrafficWriter {
     private mutating func updateLastError() {
         guard hasTried else { return }
         if let failure, lastError == nil {
-            logger.log(.callsUnrecorded(on: nil, because: failure))
+            logger.log(.callLogFailing(on: nil, because: failure))
         } else if failure == nil, lastError != nil {
             logger.log(.recordingAgain)
         }

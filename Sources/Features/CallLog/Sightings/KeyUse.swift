@@ -9,7 +9,7 @@ package struct KeyUse: Hashable, Sendable {
     package let address: IPAddress
     package let at: Date
 
-    /// Returns the latest sighting for each of the `maxPerKey` most recent addresses, newest first.
+    /// Returns the latest use for each of the `maxPerKey` most recent addresses, newest first.
     static func latest(of keyUses: [KeyUse]) -> [KeyUse] {
         var addresses: Set<IPAddress> = []
         let distinct = keyUses.sorted { $0.at > $1.at }.filter { addresses.insert($0.address).inserted }

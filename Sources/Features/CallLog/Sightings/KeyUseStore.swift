@@ -2,40 +2,40 @@ import Basics
 import KeeperCore
 import Storage
 
-/// Reads and writes the sightings in the store, by key digest.
+/// Reads and writes the key uses in the store, by key digest.
 struct KeyUseStore {
     let store: any TrafficStore
     let keyring: Keyring
 
-    /// Returns the sightings of each key, with no entry for a key that has never been used.
+    /// Returns the uses of each key, with no entry for a key that has never been used.
     func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [KeyUse]] {
         var found: [[UInt8]: [KeyUse]] = [:]
         for chunk in digests.chunks {
             let texts = try await store.keyUses(of: chunk.map(id))
             for (digest, text) in zip(chunk, texts) {
-                let keyUses = open(text, of: digest)
+                let keyUses = decrypt(text, of: digest)
                 found[digest] = keyUses.isEmpty ? nil : keyUses
             }
         }
         return found
     }
 
-    /// Merges sightings into the store, and removes them from `news`.
+    /// Merges key uses into the store, and removes them from `updates`.
     ///
-    /// If another node updated a key concurrently, that key's sightings stay in `news` for the next attempt.
-    func merge(_ news: inout [[UInt8]: [KeyUse]]) async throws(StoreError) {
-        for digests in Array(news.keys).chunks {
+    /// If another node updated a key concurrently, that key's uses stay in `updates` for the next attempt.
+    func merge(_ updates: inout [[UInt8]: [KeyUse]]) async throws(StoreError) {
+        for digests in Array(updates.keys).chunks {
             let ids = digests.map(id)
             let oldTexts = try await store.keyUses(of: ids)
             let replacements = digests.indices.map { index in
                 let digest = digests[index]
-                let merged = KeyUse.latest(of: news[digest, default: []] + open(oldTexts[index], of: digest))
+                let merged = KeyUse.latest(of: updates[digest, default: []] + decrypt(oldTexts[index], of: digest))
                 let text = keyring.encryptTable(merged.map(\.fields), context: context(of: digest))
                 return KeyUsesReplacement(id: ids[index], old: oldTexts[index], new: text)
             }
-            let refusedIDs = try await store.replace(replacements)
-            for (digest, id) in zip(digests, ids) where !refusedIDs.contains(id) {
-                news[digest] = nil
+            let rejectedIDs = try await store.replace(replacements)
+            for (digest, id) in zip(digests, ids) where !rejectedIDs.contains(id) {
+                updates[digest] = nil
             }
         }
     }
@@ -44,7 +44,7 @@ struct KeyUseStore {
 
     private func context(of digest: [UInt8]) -> String { "seen \(digest.hex)" }
 
-    private func open(_ text: String, of digest: [UInt8]) -> [KeyUse] {
+    private func decrypt(_ text: String, of digest: [UInt8]) -> [KeyUse] {
         keyring.decryptTable(text, context: context(of: digest)).compactMap(KeyUse.init(fields:))
     }
 }

@@ -3,7 +3,7 @@ import Basics
 /// Detects the first use of a key from an origin, so that the thousands of repeats can skip resolving the address.
 struct RecentKeyUses {
     /// The key, plus everything that determines the caller's address.
-    private struct Visit: Hashable {
+    private struct Origin: Hashable {
         let digest: [UInt8]
         let peer: IPAddress
         let forwardedFor: String?
@@ -16,23 +16,23 @@ struct RecentKeyUses {
         }
     }
 
-    /// After this long a visit counts as new again, which refreshes the time of its sighting.
+    /// After this long an origin counts as new again, which refreshes the time of its use.
     private static let memory = Duration.seconds(10)
     private static let maxVisits = 5000
     private static let maxHeaderBytes = 100
 
-    private var visits: Set<Visit> = []
+    private var visits: Set<Origin> = []
     private var clearedAt = ContinuousClock.now
 
     /// Records a visit and returns whether it is new, which is always true for one that cannot be cached.
     mutating func note(key digest: [UInt8], peer: IPAddress, forwardedFor: String?) -> Bool {
         if let forwardedFor, forwardedFor.utf8.count > Self.maxHeaderBytes || !forwardedFor.isASCII { return true }
-        let visit = Visit(digest: digest, peer: peer, forwardedFor: forwardedFor)
-        guard visits.count < Self.maxVisits else { return !visits.contains(visit) }
-        return visits.insert(visit).inserted
+        let origin = Origin(digest: digest, peer: peer, forwardedFor: forwardedFor)
+        guard visits.count < Self.maxVisits else { return !visits.contains(origin) }
+        return visits.insert(origin).inserted
     }
 
-    mutating func forgetIfDue(at now: ContinuousClock.Instant) {
+    mutating func resetIfDue(at now: ContinuousClock.Instant) {
         guard now - clearedAt >= Self.memory else { return }
         visits = []
         clearedAt = now

@@ -29,7 +29,7 @@ package struct RedisTrafficStore: TrafficStore {
         self.prefix = prefix
     }
 
-    /// Writes and reads a batch, a row and a sighting under scratch keys, and removes them again.
+    /// Writes and reads a batch, a row and a key use under scratch keys, and removes them again.
     ///
     /// - Throws: What a node would get, for example if Redis denies a command.
     package static func check(in session: RedisSession) async throws(StoreError) {
@@ -95,8 +95,8 @@ package struct RedisTrafficStore: TrafficStore {
 
     package func add(_ increments: [UsageRow.Increment], day: Int) async throws(StoreError) -> Set<String> {
         let arguments = increments.flatMap(Self.arguments)
-        let refused = try await write("add", keys: usageKeys(day: day), arguments: arguments)
-        return Set(refused.elements.map(\.text))
+        let rejected = try await write("add", keys: usageKeys(day: day), arguments: arguments)
+        return Set(rejected.elements.map(\.text))
     }
 
     package func usage(day: Int, cursor: String?) async throws(StoreError) -> UsageRow.Page {
@@ -121,21 +121,21 @@ package struct RedisTrafficStore: TrafficStore {
         return UsageRow(id: pair[0].text, label: fields[3], counts: counts)
     }
 
-    // MARK: Sightings
+    // MARK: Key uses
 
     package func keyUses(of ids: [String]) async throws(StoreError) -> [String] {
-        let reply = try await run("sightings", keys: ids.map(keyUsesKey), arguments: [])
+        let reply = try await run("keyUses", keys: ids.map(keyUsesKey), arguments: [])
         return ids.indices.map { reply[$0].text }
     }
 
     package func replace(_ replacements: [KeyUsesReplacement]) async throws(StoreError) -> Set<String> {
         let keys = replacements.map { keyUsesKey(id: $0.id) }
-        let refused = try await write(
+        let rejected = try await write(
             "replace",
             keys: keys,
             arguments: replacements.flatMap { [$0.id, $0.old, $0.new] }
         )
-        return Set(refused.elements.map(\.text))
+        return Set(rejected.elements.map(\.text))
     }
 
     // MARK: Keys and scripts

@@ -16,7 +16,7 @@ package struct SQLiteTrafficStore: TrafficStore {
             PRIMARY KEY (day, id)
         );
         CREATE INDEX usage_by_owner ON usage (day, owner);
-        CREATE TABLE sightings (id TEXT PRIMARY KEY, text TEXT NOT NULL, written_at REAL NOT NULL);
+        CREATE TABLE key_uses (id TEXT PRIMARY KEY, text TEXT NOT NULL, written_at REAL NOT NULL);
         """
 
     private let database: NodeDatabase
@@ -83,13 +83,13 @@ package struct SQLiteTrafficStore: TrafficStore {
     package func add(_ increments: [UsageRow.Increment], day: Int) async throws(StoreError) -> Set<String> {
         try await database.write { db in
             try db.run("DELETE FROM usage WHERE day < ?", [day - TrafficLimits.usageDays])
-            var refused: Set<String> = []
+            var rejected: Set<String> = []
             for increment in increments {
                 if try Self.update(increment.row, day: day, in: db) { continue }
                 if try Self.insert(increment, day: day, in: db) { continue }
-                refused.insert(increment.row.id)
+                rejected.insert(increment.row.id)
             }
-            return refused
+            return rejected
         }
     }
 
@@ -139,7 +139,7 @@ package struct SQLiteTrafficStore: TrafficStore {
         return try UsageRow(id: row.decode(atIndex: 0), label: row.decode(atIndex: 1), counts: counts)
     }
 
-    // MARK: Sightings
+    // MARK: Key uses
 
     package func keyUses(of ids: [String]) async throws(StoreError) -> [String] {
         try await database.read { db in
@@ -150,22 +150,22 @@ package struct SQLiteTrafficStore: TrafficStore {
     package func replace(_ replacements: [KeyUsesReplacement]) async throws(StoreError) -> Set<String> {
         try await database.write { db in
             let now = Date.now.timeIntervalSince1970
-            var refused: Set<String> = []
+            var rejected: Set<String> = []
             for replacement in replacements {
                 guard try Self.keyUses(id: replacement.id, in: db) == replacement.old else {
-                    refused.insert(replacement.id)
+                    rejected.insert(replacement.id)
                     continue
                 }
-                try db.run("INSERT OR REPLACE INTO sightings VALUES (?, ?, ?)", [replacement.id, replacement.new, now])
+                try db.run("INSERT OR REPLACE INTO key_uses VALUES (?, ?, ?)", [replacement.id, replacement.new, now])
             }
             let oldest = now - Double(TrafficLimits.keyUseDays * 86_400)
-            try db.run("DELETE FROM sightings WHERE written_at < ?", [oldest])
-            return refused
+            try db.run("DELETE FROM key_uses WHERE written_at < ?", [oldest])
+            return rejected
         }
     }
 
     private static func keyUses(id: String, in db: Database) throws -> String {
-        try String.fetchOne(db.cachedStatement(sql: "SELECT text FROM sightings WHERE id = ?"), arguments: [id]) ?? ""
+        try String.fetchOne(db.cachedStatement(sql: "SELECT text FROM key_uses WHERE id = ?"), arguments: [id]) ?? ""
     }
 }
 

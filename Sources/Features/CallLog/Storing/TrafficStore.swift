@@ -1,6 +1,6 @@
 package import KeeperCore
 
-/// Stores the call log, the usage and the sightings of keys: in Redis for a cluster, and in SQLite for a single node.
+/// Stores the call log, the usage and the key uses: in Redis for a cluster, and in SQLite for a single node.
 ///
 /// The store sees only ids, counts and Base64 ciphertext, and readers must treat all three as untrusted. Every command
 /// runs at most once and ends within `TrafficLimits.timeout`. After `timedOut`, it may or may not have run.
@@ -37,7 +37,7 @@ package protocol TrafficStore: Sendable {
     func close() async
 }
 
-/// A compare-and-swap of one key's sightings, since several nodes may see the same key at once.
+/// A compare-and-swap of one key's uses, since several nodes may see the same key at once.
 package struct KeyUsesReplacement: Sendable {
     package let id: String
     package let old: String

@@ -1,4 +1,4 @@
--- The call log, the usage and the sightings of keys.
+-- The call log, the usage and the key uses.
 --
 -- TrafficStore.swift documents each script. RedisTrafficStore.swift builds the arguments and parses the replies. As
 -- in scripts.lua, any Redis client may have written to these keys, so data that no node would have written is
@@ -10,7 +10,7 @@ local args = { unpack(ARGV, 5) }
 local DAY = 86400 -- Times are in seconds.
 local LOG_LIFE = 30 * DAY
 local USAGE_LIFE = 31 * DAY
-local SIGHTINGS_LIFE = 90 * DAY
+local KEY_USES_LIFE = 90 * DAY
 
 local LOG_CAPACITY = 10000
 local PAGE_ITEMS = 200
@@ -18,13 +18,13 @@ local PAGE_BYTES = 256 * 1024
 local MAX_BATCH_BYTES = 128 * 1024
 local MAX_VALUE_BYTES = 2048
 
--- The usage and the sightings may take these shares of the budget. The logs share whatever is left.
-local USAGE_SHARE, SIGHTINGS_SHARE = 3 / 8, 1 / 4
+-- The usage and the key uses may take these shares of the budget. The logs share whatever is left.
+local USAGE_SHARE, KEY_USES_SHARE = 3 / 8, 1 / 4
 local LOG_SHARES = { succeeded = 7 / 16, failed = 7 / 16, summaries = 1 / 8 }
 
--- Redis's overhead per batch or row, and the most that all sightings of one key can take.
+-- Redis's overhead per batch or row, and the most that all uses of one key can take.
 local ENTRY_OVERHEAD = 128
-local SIGHTINGS_BYTES = 1024
+local KEY_USES_BYTES = 1024
 
 -- The rest of maxmemory is left to the tokens.
 local MAX_MEMORY_SHARE = 0.75
@@ -199,51 +199,51 @@ function reads.usage()
   return { nextCursor, page }
 end
 
--- Sightings: a string for each client key ------------------------------------------------------------------------------
+-- Key uses: one string for each client key ----------------------------------------------------------------------------
 
 -- The ids, sorted by the time of their last write. We cannot use SCAN, so this is the only way to find their keys.
-local sightingsIndex = prefix .. 'seen'
+local keyUsesIndex = prefix .. 'seen'
 
--- Deletes the sightings of the least recently used keys, and returns the size of the rest.
-local function trimSightings(maxBytes)
+-- Deletes the uses of the least recently used keys, and returns the size of the rest.
+local function trimKeyUses(maxBytes)
   local maxDeletions = 20000 -- Bounds the time that this takes.
-  checkType(sightingsIndex, 'zset')
-  redis.call('ZREMRANGEBYSCORE', sightingsIndex, '-inf', digits(now - SIGHTINGS_LIFE))
-  local count, maxCount = redis.call('ZCARD', sightingsIndex), math.floor(maxBytes / SIGHTINGS_BYTES)
-  if count <= maxCount then return count * SIGHTINGS_BYTES end
+  checkType(keyUsesIndex, 'zset')
+  redis.call('ZREMRANGEBYSCORE', keyUsesIndex, '-inf', digits(now - KEY_USES_LIFE))
+  local count, maxCount = redis.call('ZCARD', keyUsesIndex), math.floor(maxBytes / KEY_USES_BYTES)
+  if count <= maxCount then return count * KEY_USES_BYTES end
 
-  for _, id in ipairs(redis.call('ZRANGE', sightingsIndex, 0, math.min(count - maxCount, maxDeletions) - 1)) do
-    redis.call('UNLINK', sightingsIndex .. ':' .. id)
-    redis.call('ZREM', sightingsIndex, id)
+  for _, id in ipairs(redis.call('ZRANGE', keyUsesIndex, 0, math.min(count - maxCount, maxDeletions) - 1)) do
+    redis.call('UNLINK', keyUsesIndex .. ':' .. id)
+    redis.call('ZREM', keyUsesIndex, id)
   end
-  return maxCount * SIGHTINGS_BYTES
+  return maxCount * KEY_USES_BYTES
 end
 
 -- Replies and comparisons both use this, so a node can always replace the value that it was shown.
-local function readSightings(key)
+local function readKeyUses(key)
   checkType(key, 'string')
   local text = redis.call('GET', key) or ''
   local isOurs = #text <= MAX_VALUE_BYTES and not text:find('[^%w+/=]')
   return isOurs and text or ''
 end
 
-function reads.sightings()
+function reads.keyUses()
   local texts = {}
   for index, key in ipairs(KEYS) do
-    texts[index] = readSightings(key)
+    texts[index] = readKeyUses(key)
   end
   return texts
 end
 
 function writes.replace()
-  checkType(sightingsIndex, 'zset')
+  checkType(keyUsesIndex, 'zset')
   local refused = {}
   for index, key in ipairs(KEYS) do
     local id, old, new = unpack(args, 3 * index - 2, 3 * index)
-    if readSightings(key) == old then
-      redis.call('SET', key, new, 'EX', SIGHTINGS_LIFE)
-      redis.call('ZADD', sightingsIndex, digits(now), id)
-      redis.call('EXPIRE', sightingsIndex, SIGHTINGS_LIFE)
+    if readKeyUses(key) == old then
+      redis.call('SET', key, new, 'EX', KEY_USES_LIFE)
+      redis.call('ZADD', keyUsesIndex, digits(now), id)
+      redis.call('EXPIRE', keyUsesIndex, KEY_USES_LIFE)
     else
       refused[#refused + 1] = id
     end
@@ -255,7 +255,7 @@ end
 
 -- With a budget of zero this only deletes, which works even if Redis is full.
 local function trim()
-  local rest = budget - trimUsage(budget * USAGE_SHARE) - trimSightings(budget * SIGHTINGS_SHARE)
+  local rest = budget - trimUsage(budget * USAGE_SHARE) - trimKeyUses(budget * KEY_USES_SHARE)
   for name, share in pairs(LOG_SHARES) do
     trimLog(prefix .. 'calls:' .. name, rest * share)
   end

@@ -28,7 +28,7 @@ struct UsageLedger {
         let encryptedLabel: String
         let owner: String?
         /// Whether the store rejected the row for lack of room.
-        var isRefused = false
+        var isRejected = false
     }
 
     let day: BeijingDay
@@ -65,13 +65,13 @@ struct UsageLedger {
         var unwritten = rows
         // A rejected row moves to its client's overflow row and then to `rest`, so three rounds are enough.
         for _ in 1...3 {
-            let attempted = redirectingRefused(unwritten)
+            let attempted = redirectingRejected(unwritten)
             unwritten = [:]
             for chunk in Array(attempted).chunks {
                 let increments = chunk.map { increment(of: $0.key, by: $0.value) }
-                let refusedIDs = try await store.add(increments, day: day.number)
-                for (row, increment) in zip(chunk, increments) where refusedIDs.contains(increment.row.id) {
-                    entries[row.key]?.isRefused = true
+                let rejectedIDs = try await store.add(increments, day: day.number)
+                for (row, increment) in zip(chunk, increments) where rejectedIDs.contains(increment.row.id) {
+                    entries[row.key]?.isRejected = true
                     unwritten[row.key] = row.value
                 }
             }
@@ -91,10 +91,10 @@ struct UsageLedger {
         return key
     }
 
-    private func redirectingRefused(_ rows: [UsageLabel: UsageCounts]) -> [UsageLabel: UsageCounts] {
+    private func redirectingRejected(_ rows: [UsageLabel: UsageCounts]) -> [UsageLabel: UsageCounts] {
         var redirected: [UsageLabel: UsageCounts] = [:]
         for (var label, counts) in rows {
-            while case .key(let key) = label, key != .rest, entries[label]?.isRefused == true {
+            while case .key(let key) = label, key != .rest, entries[label]?.isRejected == true {
                 label = .key(key.overflow)
             }
             redirected[label, default: UsageCounts()] += counts

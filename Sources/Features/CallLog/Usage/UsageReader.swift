@@ -37,7 +37,7 @@ actor UsageReader {
         return try await reads.value(for: day, startsAnew: isUrgent) { await self.outcome(ofReading: day) }.get()
     }
 
-    func forgetWhatIsStale() async {
+    func evictStale() async {
         await reads.removeStale()
         if .now - lastAskedAt > Self.idleTime {
             labels = [:]

@@ -21,14 +21,14 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
     private let maxWidth = 16
     private let patience = Duration.seconds(10)
     /// A round of fast responses doubles the width and so the response time, which must stay below the 60 s timeout.
-    private let slowAnswer = Duration.seconds(20)
+    private let slowResponse = Duration.seconds(20)
 
     /// How many events may be in flight at once.
     private(set) var width: Int
     private var unsent: [(event: Event, lateAt: Date)] = []
     private var sentAt: [Event.ID: Date] = [:]
     private var predecessor: Predecessor?
-    private var wasLastAnswerSlow = false
+    private var wasLastResponseSlow = false
 
     package init() {
         width = maxWidth
@@ -66,13 +66,13 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
             predecessor = nil
         }
 
-        let isSlow = now.timeIntervalSince(start) >= slowAnswer.inSeconds
+        let isSlow = now.timeIntervalSince(start) >= slowResponse.inSeconds
         if isDelivered {
-            wasLastAnswerSlow = isSlow
+            wasLastResponseSlow = isSlow
             if !isSlow {
                 width = min(width + 1, maxWidth)
             }
-        } else if isSlow, wasFull || wasLastAnswerSlow {
+        } else if isSlow, wasFull || wasLastResponseSlow {
             width = max(width - 1, minWidth)
         }
     }

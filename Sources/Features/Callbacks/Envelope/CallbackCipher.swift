@@ -9,7 +9,7 @@ import FoundationEssentials
 ///
 /// The scheme does not detect tampering, so always verify the signature before decrypting.
 struct CallbackCipher {
-    struct Opened: Equatable {
+    struct Plaintext: Equatable {
         let message: [UInt8]
         /// The appid, or WeCom's corpid.
         let receiver: [UInt8]
@@ -30,7 +30,7 @@ struct CallbackCipher {
     }
 
     /// Encrypts a message into the Base64 text for `Encrypt`, using `randomSize` bytes from `random`.
-    func seal(_ message: [UInt8], for receiver: String, random: [UInt8]) -> String {
+    func encrypt(_ message: [UInt8], for receiver: String, random: [UInt8]) -> String {
         let length = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: message.count >> $0) }
         let content = random + length + message + receiver.utf8
         let paddingCount = Self.paddingSize - content.count % Self.paddingSize
@@ -39,7 +39,7 @@ struct CallbackCipher {
     }
 
     /// Decrypts the text, or returns nil if it was not encrypted with this key.
-    func open(_ text: String) -> Opened? {
+    func decrypt(_ text: String) -> Plaintext? {
         guard let ciphertext = Data(base64Encoded: text) else { return nil }
         guard let padded = Crypto.decryptCBC(Array(ciphertext), key: key, iv: iv) else { return nil }
         guard let content = Self.withoutPadding(padded) else { return nil }
@@ -48,7 +48,7 @@ struct CallbackCipher {
         let rest = content.dropFirst(Self.randomSize + Self.lengthSize)
         let messageSize = length.reduce(0) { $0 << 8 | Int($1) }
         guard length.count == Self.lengthSize, messageSize <= rest.count else { return nil }
-        return Opened(message: Array(rest.prefix(messageSize)), receiver: Array(rest.dropFirst(messageSize)))
+        return Plaintext(message: Array(rest.prefix(messageSize)), receiver: Array(rest.dropFirst(messageSize)))
     }
 
     private static func withoutPadding(_ padded: [UInt8]) -> ArraySlice<UInt8>? {

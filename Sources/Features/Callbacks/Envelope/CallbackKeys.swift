@@ -56,16 +56,16 @@ struct CallbackKeys {
     }
 
     /// Decrypts a ciphertext whose signature has already been verified, and checks its receiver.
-    func open(_ ciphertext: String) throws(CallbackRejection) -> [UInt8] {
-        guard let opened = cipher?.open(ciphertext) else { throw .wrongKey }
-        guard !opened.receiver.isEmpty else { throw .noReceiver }
-        guard Crypto.isEqual(opened.receiver, receiver.utf8) else { throw .wrongReceiver }
-        return opened.message
+    func decrypt(_ ciphertext: String) throws(CallbackRejection) -> [UInt8] {
+        guard let plaintext = cipher?.decrypt(ciphertext) else { throw .wrongKey }
+        guard !plaintext.receiver.isEmpty else { throw .noReceiver }
+        guard Crypto.isEqual(plaintext.receiver, receiver.utf8) else { throw .wrongReceiver }
+        return plaintext.message
     }
 
     /// Encrypts a message and returns the `Encrypt` value and its signature, or nil in plain mode.
-    func seal(_ message: [UInt8], stamp: Stamp) -> (ciphertext: String, signature: String)? {
-        guard let ciphertext = cipher?.seal(message, for: receiver, random: stamp.random) else { return nil }
+    func encrypt(_ message: [UInt8], stamp: Stamp) -> (ciphertext: String, signature: String)? {
+        guard let ciphertext = cipher?.encrypt(message, for: receiver, random: stamp.random) else { return nil }
         return (ciphertext, signature(of: [stamp.timestamp, stamp.nonce, ciphertext]))
     }
 }

@@ -14,19 +14,19 @@ package struct OutgoingPush: Codable, Sendable {
 
     init(_ message: [UInt8], keys: CallbackKeys, stamp: CallbackKeys.Stamp) {
         let head = MessageHead(of: message)
-        let sealed = keys.seal(message, stamp: stamp)
+        let encrypted = keys.encrypt(message, stamp: stamp)
 
         var fields = [(name: "timestamp", value: stamp.timestamp), (name: "nonce", value: stamp.nonce)]
         if !keys.isWeCom {
             fields.append(("signature", keys.signature(of: [stamp.timestamp, stamp.nonce])))
             fields += head.fromUser.map { [("openid", $0)] } ?? []
-            fields += sealed == nil ? [] : [("encrypt_type", "aes")]
+            fields += encrypted == nil ? [] : [("encrypt_type", "aes")]
         }
-        fields += sealed.map { [("msg_signature", $0.signature)] } ?? []
+        fields += encrypted.map { [("msg_signature", $0.signature)] } ?? []
 
         query = Form.encode(fields)
         contentType = head.format.contentType
-        bodyBytes = sealed.map { Self.envelope(around: $0.ciphertext, head: head) } ?? message
+        bodyBytes = encrypted.map { Self.envelope(around: $0.ciphertext, head: head) } ?? message
     }
 
     /// Builds the request to a subscriber at `url`, keeping any query that the URL already has.

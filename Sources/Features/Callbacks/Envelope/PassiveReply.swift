@@ -7,7 +7,7 @@ enum PassiveReply: Equatable {
     /// XML or JSON, byte for byte as the program wrote it.
     case message([UInt8])
 
-    private struct SealedJSON: Encodable {
+    private struct EncryptedJSON: Encodable {
         let ciphertext: String
         let signature: String
         let timestamp: Int?
@@ -29,7 +29,7 @@ enum PassiveReply: Equatable {
             let signed = [fields["TimeStamp", default: ""], fields["Nonce", default: ""], ciphertext]
             do {
                 try keys.check(fields["MsgSignature", default: ""], of: signed)
-                message = try keys.open(ciphertext)
+                message = try keys.decrypt(ciphertext)
             } catch {
                 return nil
             }
@@ -60,13 +60,13 @@ enum PassiveReply: Equatable {
         keys: CallbackKeys,
         stamp: CallbackKeys.Stamp
     ) -> [UInt8] {
-        guard let (ciphertext, signature) = keys.seal(message, stamp: stamp) else { return message }
+        guard let (ciphertext, signature) = keys.encrypt(message, stamp: stamp) else { return message }
 
         switch format {
         case .json:
             let timestamp = Int(stamp.timestamp)
             return JSON.encode(
-                SealedJSON(ciphertext: ciphertext, signature: signature, timestamp: timestamp, nonce: stamp.nonce)
+                EncryptedJSON(ciphertext: ciphertext, signature: signature, timestamp: timestamp, nonce: stamp.nonce)
             )
         case .xml:
             let xml = """

@@ -54,7 +54,7 @@ extension Alarm {
     }
 
     /// Within the last five minutes, a subscriber has failed a push to which only it may respond.
-    package static func pushesUnanswered(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
+    package static func repliesFailing(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
         let message = Message(
             code: "replies-failing",
             severity: .warning,
@@ -85,7 +85,7 @@ extension Alarm {
     }
 
     /// A node has rejected several pushes for this app in a row.
-    package static func pushesRefused(_ app: AppID, at node: NodeName, _ rejection: CallbackRejection) -> Alarm {
+    package static func pushesRejected(_ app: AppID, at node: NodeName, _ rejection: CallbackRejection) -> Alarm {
         let message = Message(
             code: "pushes-rejected",
             severity: .warning,

@@ -6,7 +6,7 @@ import Storage
 extension Message {
     // MARK: For the caller
 
-    package static let callbackRefused = Message(
+    package static let callbackRejected = Message(
         code: "callback.rejected",
         severity: .info,
         summary: Localized(en: "the callback was rejected", zh: "回调请求被拒绝"),
@@ -23,7 +23,7 @@ extension Message {
         )
     )
 
-    package static let callbackUnanswered = Message(
+    package static let callbackGotNoReply = Message(
         code: "callback.no-reply",
         severity: .info,
         summary: Localized(en: "the callback could not be handled", zh: "回调未能处理")
@@ -213,7 +213,7 @@ extension Message {
         )
     )
 
-    fileprivate static let callbackNotSealed = Message(
+    fileprivate static let callbackNotEncrypted = Message(
         code: "callback.not-encrypted",
         severity: .warning,
         summary: Localized(
@@ -308,7 +308,7 @@ extension CallbackRejection {
         case .unknownApp: .callbackForUnknownApp
         case .malformed: .callbackMalformed
         case .wrongSignature: .callbackSignatureWrong
-        case .notSealed: .callbackNotSealed
+        case .notEncrypted: .callbackNotEncrypted
         case .noKey: .callbackKeyMissing
         case .wrongKey: .callbackKeyWrong
         case .wrongReceiver: .callbackReceiverWrong

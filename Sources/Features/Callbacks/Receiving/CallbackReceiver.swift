@@ -75,12 +75,12 @@ package final class CallbackReceiver: Sendable {
     ) -> Response {
         let app = requester.directory.app(id: appid)
         do throws(CallbackRejection) {
-            let answer = try Self.verifier(for: app).answer(toCheck: query)
+            let response = try Self.verifier(for: app).response(toCheck: query)
             count(Outcome.checked)
             note(.callbackURLChecked, about: app, from: requester)
-            return Self.text(answer)
+            return Self.text(response)
         } catch {
-            return refuse(request, because: error, app: app, from: requester)
+            return reject(request, because: error, app: app, from: requester)
         }
     }
 
@@ -98,14 +98,14 @@ package final class CallbackReceiver: Sendable {
         try request.checkBody(maxBytes: Self.maxBodyBytes)
         let app = requester.directory.app(id: appid)
         guard let app, let verifier = CallbackVerifier(for: app) else {
-            return refusePush(request, because: .unknownApp, app: app, from: requester)
+            return rejectPush(request, because: .unknownApp, app: app, from: requester)
         }
         let now = Date.now.unixSeconds
         let signature: String
         do {
             signature = try verifier.checkQuery(ofPush: query, unixSeconds: now)
         } catch {
-            return refusePush(request, because: error, app: app, from: requester)
+            return rejectPush(request, because: error, app: app, from: requester)
         }
 
         var bodySlot: Slots.Slot?
@@ -126,7 +126,7 @@ package final class CallbackReceiver: Sendable {
         do {
             message = try verifier.message(inPush: body, query: query, unixSeconds: now)
         } catch {
-            return refusePush(request, because: error, app: app, from: requester)
+            return rejectPush(request, because: error, app: app, from: requester)
         }
 
         let copySlot = try await takeSlot(of: copySlots, as: signature, waitingIn: waitingSlots, requester)
@@ -138,10 +138,10 @@ package final class CallbackReceiver: Sendable {
         }
 
         let push = IncomingPush(message, for: app, keys: verifier.keys, query: query)
-        return try await answer(push, in: request, from: requester, arrivedAt: start)
+        return try await handle(push, in: request, from: requester, arrivedAt: start)
     }
 
-    private func answer(
+    private func handle(
         _ push: IncomingPush,
         in request: Request,
         from requester: Requester,
@@ -150,17 +150,17 @@ package final class CallbackReceiver: Sendable {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
             count(Outcome.accepted)
-            broker.noteGenuinePush(for: push.app.id)
+            broker.noteVerifiedPush(for: push.app.id)
             return Self.response(with: reply, to: push)
         case .duplicate:
             count(Outcome.duplicate)
             return Self.response(with: .nothing, to: push)
         case .reusedSignature:
-            return refusePush(request, because: .reusedSignature, app: push.app, from: requester)
+            return rejectPush(request, because: .reusedSignature, app: push.app, from: requester)
         case .unanswered:
             count(Outcome.unanswered)
             try? await Task.sleep(until: start + Self.silence)
-            throw APIError(.serviceUnavailable, .callbackUnanswered)
+            throw APIError(.serviceUnavailable, .callbackGotNoReply)
         }
     }
 
@@ -219,7 +219,7 @@ package final class CallbackReceiver: Sendable {
     private func busyError(for requester: Requester) -> APIError {
         count(Outcome.busy)
         note(.callbacksBusy, about: nil, from: requester)
-        return APIError(.serviceUnavailable, .callbackUnanswered)
+        return APIError(.serviceUnavailable, .callbackGotNoReply)
     }
 
     private static func text(_ bytes: [UInt8]) -> Response {
@@ -228,7 +228,7 @@ package final class CallbackReceiver: Sendable {
 
     // MARK: Logging and metrics
 
-    private func refusePush(
+    private func rejectPush(
         _ request: Request,
         because rejection: CallbackRejection,
         app: App?,
@@ -237,10 +237,10 @@ package final class CallbackReceiver: Sendable {
         if let app {
             broker.noteRejection(rejection, of: app.id)
         }
-        return refuse(request, because: rejection, app: app, from: requester)
+        return reject(request, because: rejection, app: app, from: requester)
     }
 
-    private func refuse(
+    private func reject(
         _ request: Request,
         because rejection: CallbackRejection,
         app: App?,
@@ -248,7 +248,7 @@ package final class CallbackReceiver: Sendable {
     ) -> Response {
         count(rejection)
         note(rejection.message, about: app, from: requester)
-        return Response(APIError(.forbidden, .callbackRefused), to: request)
+        return Response(APIError(.forbidden, .callbackRejected), to: request)
     }
 
     private func count(_ outcome: some RawRepresentable<String>) {

@@ -10,7 +10,7 @@ package enum CallbackRejection: String, Error, CaseIterable, Sendable {
 
     // In the remaining cases, the request was correctly signed with the app's token.
 
-    case notSealed = "not-encrypted"
+    case notEncrypted = "not-encrypted"
     /// The request is in safe mode, but the app is in plain mode.
     case noKey = "no-key"
     case wrongKey = "wrong-key"

@@ -23,21 +23,21 @@ struct CallbackVerifier {
     /// Returns the echo for a URL verification, which WeCom encrypts and WeChat sends in the clear in every mode.
     ///
     /// Verification has no side effects, so its timestamp is not checked.
-    func answer(toCheck query: RequestParameters) throws(CallbackRejection) -> [UInt8] {
+    func response(toCheck query: RequestParameters) throws(CallbackRejection) -> [UInt8] {
         guard let echo = query["echostr"] else { throw .malformed }
 
-        var answer = Array(echo.utf8)
+        var response = Array(echo.utf8)
         if keys.isWeCom {
             try checkSignature(named: "msg_signature", in: query, covering: [echo])
-            answer = try keys.open(echo)
+            response = try keys.decrypt(echo)
             // A push is signed the same way as a verification, so do not decrypt a captured push that is replayed here.
-            let looksLikePush = answer.contains(where: "<{".utf8.contains)
+            let looksLikePush = response.contains(where: "<{".utf8.contains)
             guard !looksLikePush else { throw .malformed }
         } else {
             try checkSignature(named: "signature", in: query, covering: [])
         }
-        guard answer.count <= Self.maxEchoBytes else { throw .malformed }
-        return answer
+        guard response.count <= Self.maxEchoBytes else { throw .malformed }
+        return response
     }
 
     /// Runs the checks that do not need the body, and returns the signature that identifies the push.
@@ -52,7 +52,7 @@ struct CallbackVerifier {
         guard let signature = query["msg_signature"] else {
             // The push is rejected either way. This check only determines the reason in the log.
             try checkSignature(named: "signature", in: query, covering: [])
-            throw .notSealed
+            throw .notEncrypted
         }
         guard query["timestamp"] != nil, query["nonce"] != nil else { throw .malformed }
         return signature
@@ -72,7 +72,7 @@ struct CallbackVerifier {
         guard let ciphertext = CiphertextScanner.ciphertext(in: body) else { throw .malformed }
         try checkSignature(named: "msg_signature", in: query, covering: [ciphertext])
         try Self.checkTimestamp(in: query, maxAge: Self.maxAge, at: unixSeconds)
-        return try keys.open(ciphertext)
+        return try keys.decrypt(ciphertext)
     }
 
     @discardableResult

@@ -23,7 +23,7 @@ final class EventStore: Sendable {
     }
 
     /// WeChat waits five seconds, and the disk and the replying subscriber need their share.
-    private static let redisPatience = Duration.milliseconds(500)
+    private static let redisTimeout = Duration.milliseconds(500)
 
     let outbox: Outbox
     /// Nil on a single node.
@@ -100,7 +100,7 @@ final class EventStore: Sendable {
         // This comes before the disk, or a crash in between could leave a forged event there.
         if let signature = arrival.signature {
             do {
-                let isUnused = try await queue?.use(signature, before: .now + Self.redisPatience)
+                let isUnused = try await queue?.use(signature, before: .now + Self.redisTimeout)
                 if isUnused == false { return .reusedSignature }
             } catch {
                 queue = nil
@@ -147,7 +147,7 @@ final class EventStore: Sendable {
         of arrival: Arrival,
         to queue: SharedQueue
     ) async -> [StoredEvent] {
-        let deadline = ContinuousClock.now + Self.redisPatience
+        let deadline = ContinuousClock.now + Self.redisTimeout
         let reply = try? await queue.offer(
             events,
             replier: arrival.replier,

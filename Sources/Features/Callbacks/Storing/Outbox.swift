@@ -39,7 +39,7 @@ struct Outbox: Sendable {
     }
 
     /// 微信小店 repeats a push for more than three and a half hours, and a timestamp is valid for four.
-    private static let receiptLife = Duration.seconds(5 * 3600)
+    private static let receiptTTL = Duration.seconds(5 * 3600)
     private static let receiptBytes = 128
     /// What a row costs beyond its message, in bytes.
     private static let rowOverhead = 256
@@ -359,7 +359,7 @@ struct Outbox: Sendable {
     }
 
     private static func addReceipt(_ name: String, to db: Database) throws {
-        try db.run("REPLACE INTO receipt (name, expiry) VALUES (?, ?)", name, time(in: receiptLife))
+        try db.run("REPLACE INTO receipt (name, expiry) VALUES (?, ?)", name, time(in: receiptTTL))
     }
 
     /// Receipts may take a quarter of the size limit, beyond which the oldest are dropped early.

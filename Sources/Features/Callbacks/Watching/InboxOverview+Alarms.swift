@@ -78,7 +78,7 @@ extension InboxOverview {
         guard subscriber.replies != .never else { return nil }
         if let missed = recent(queue.deliveries.lastMissedReply, at: now) {
             let weRespondedInstead = subscriber.replies == .ifInTime && (missed.concernsReply || missed == .busy)
-            return weRespondedInstead ? .replyDropped(subscriber.id, missed) : .pushesUnanswered(subscriber.id, missed)
+            return weRespondedInstead ? .replyDropped(subscriber.id, missed) : .repliesFailing(subscriber.id, missed)
         }
 
         // A bot that was merely down replies to its backlog too, and `only` would not help it.

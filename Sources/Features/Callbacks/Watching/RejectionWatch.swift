@@ -35,7 +35,7 @@ struct RejectionWatch {
         streaks[app] = Streak(count: (streaks[app]?.count ?? 0) + 1, last: rejection, lastAt: now)
     }
 
-    mutating func noteGenuinePush(for app: AppID) {
+    mutating func noteVerifiedPush(for app: AppID) {
         streaks[app] = nil
     }
 
@@ -45,7 +45,7 @@ struct RejectionWatch {
         }
         let alarming = streaks.filter { $0.value.count >= Self.alarmingCount }
         let listed = alarming.sorted { $0.key < $1.key }.prefix(Self.maxAlarms)
-        var alarms = listed.map { Alarm.pushesRefused($0.key, at: node, $0.value.last) }
+        var alarms = listed.map { Alarm.pushesRejected($0.key, at: node, $0.value.last) }
         if now < lastOverload + Self.overloadMemory {
             alarms.append(.pushesOverloading(node))
         }

@@ -11,7 +11,7 @@ struct LoginController: Sendable {
 
     /// `POST /login`.
     func logIn(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        try refuseOtherSites(request)
+        try rejectCrossSite(request)
         let body = try await request.collectJSON(members: ["key"])
         guard let key = body["key"], let holder = context.requester.holder(ofKey: key) else {
             throw APIError(.unauthorized, .loginKeyUnknown)
@@ -29,13 +29,13 @@ struct LoginController: Sendable {
     ///
     /// A copy of the cookie keeps working until it expires, or until its key expires or is revoked.
     func logOut(_ request: Request, context: RouteContext) throws(APIError) -> Response {
-        try refuseOtherSites(request)
+        try rejectCrossSite(request)
         var response = Response(json: [String: String]())
         response.headers[.setCookie] = header("", maxAge: 0, for: request, context)
         return response
     }
 
-    private func refuseOtherSites(_ request: Request) throws(APIError) {
+    private func rejectCrossSite(_ request: Request) throws(APIError) {
         if request.initiator == .otherSite { throw APIError(.forbidden, .crossSite) }
     }
 

@@ -4,7 +4,7 @@ package import Localization
 extension Message {
     // MARK: Concerns that raise no alarm
 
-    package static let allWell = Message(
+    package static let allHealthy = Message(
         code: "healthy",
         severity: .info,
         summary: Localized(en: "everything is working", zh: "一切正常")

@@ -46,10 +46,10 @@ struct StatusBuilder {
 
         return StatusDocument(
             level: problems.first?.level ?? .healthy,
-            summary: problems.first?.summary ?? Message.allWell.text(in: language),
+            summary: problems.first?.summary ?? Message.allHealthy.text(in: language),
             problems: problems,
             cluster: directory.configuration.cluster?.name,
-            node: answeringNode,
+            node: respondingNode,
             leader: health.leader?.rawValue,
             epoch: health.epoch,
             leaseLeftMs: health.leaseLeft?.milliseconds,
@@ -71,8 +71,8 @@ struct StatusBuilder {
         )
     }
 
-    private var answeringNode: StatusDocument.AnsweringNode {
-        StatusDocument.AnsweringNode(
+    private var respondingNode: StatusDocument.RespondingNode {
+        StatusDocument.RespondingNode(
             name: status.health.node.rawValue,
             address: status.me.address,
             role: status.health.role.rawValue,
@@ -145,7 +145,7 @@ struct StatusBuilder {
             version: credential.version,
             fingerprint: credential.fingerprint?.rawValue,
             secondsLeft: credential.left?.wholeSeconds,
-            lifetimeSeconds: credential.life?.wholeSeconds,
+            lifetimeSeconds: credential.lifetime?.wholeSeconds,
             ageSeconds: credential.age?.wholeSeconds,
             lastFailure: lastFailure,
             nextAttemptSeconds: credential.nextAttempt?.wholeSeconds,

@@ -14,7 +14,7 @@ package struct StatusDocument: Codable, Sendable {
     package var problems: [Problem]
     /// `cluster.name`, or nil for a single node.
     package var cluster: String?
-    package var node: AnsweringNode
+    package var node: RespondingNode
     package var leader: String?
     package var epoch: UInt64
     package var leaseLeftMs: Int64?
@@ -65,7 +65,7 @@ package struct StatusDocument: Codable, Sendable {
     }
 
     /// The node that served this response.
-    package struct AnsweringNode: Codable, Sendable {
+    package struct RespondingNode: Codable, Sendable {
         package var name: String
         package var address: String
         package var role: String

@@ -7,7 +7,7 @@ import Localization
 /// The path is rebuilt from its segments, so WeChat receives exactly the path that we looked up.
 struct WeChatPath {
     /// Which credential the gateway adds to a call, or why it rejects the call.
-    enum Treatment {
+    enum Handling {
         /// Adds the app's token, for a client with the `call` permission.
         case token
         /// Adds the app's token only if the client's `calls` setting lists this exact path.
@@ -20,7 +20,7 @@ struct WeChatPath {
         ///
         /// The request carries no key, so it must come from the address of a client that has this permission.
         case keyless(Client.Permission, to: Server)
-        case refused(Rejection)
+        case rejected(Rejection)
     }
 
     enum Server {
@@ -54,21 +54,21 @@ struct WeChatPath {
         Row("/sns/oauth2/refresh_token", .keyless(.login, to: .weChat)),
         Row("/cgi-bin/webhook/", .keyless(.call, to: .weCom)),
 
-        Row("/sns/", .refused(.takesSecret)),
-        Row("/donut/code2verifyinfo", .refused(.takesSecret)),
-        Row("/cgi-bin/component/", .refused(.takesSecret)),
-        Row("/cgi-bin/service/", .refused(.takesSecret)),
-        Row("/cgi-bin/openhw/get_", .refused(.takesSecret)),
-        Row("/cgi-bin/clear_quota", .refused(.resetsQuota)),
-        Row("/cgi-bin/openapi/quota/clear", .refused(.resetsQuota)),
+        Row("/sns/", .rejected(.takesSecret)),
+        Row("/donut/code2verifyinfo", .rejected(.takesSecret)),
+        Row("/cgi-bin/component/", .rejected(.takesSecret)),
+        Row("/cgi-bin/service/", .rejected(.takesSecret)),
+        Row("/cgi-bin/openhw/get_", .rejected(.takesSecret)),
+        Row("/cgi-bin/clear_quota", .rejected(.resetsQuota)),
+        Row("/cgi-bin/openapi/quota/clear", .rejected(.resetsQuota)),
         // The drop-in routes serve the usual spellings of the next five paths.
-        Row("/cgi-bin/token", .refused(.revealsToken)),
-        Row("/cgi-bin/stable_token", .refused(.revealsToken)),
-        Row("/cgi-bin/gettoken", .refused(.revealsToken)),
-        Row("/cgi-bin/ticket/", .refused(.revealsToken)),
-        Row("/cgi-bin/get_jsapi_ticket", .refused(.revealsToken)),
-        Row("/cgi-bin/corpgroup/corp/gettoken", .refused(.revealsToken)),
-        Row("/cgi-bin/openapi/rid/", .refused(.revealsToken)),  // Returns an earlier request's URL and token.
+        Row("/cgi-bin/token", .rejected(.revealsToken)),
+        Row("/cgi-bin/stable_token", .rejected(.revealsToken)),
+        Row("/cgi-bin/gettoken", .rejected(.revealsToken)),
+        Row("/cgi-bin/ticket/", .rejected(.revealsToken)),
+        Row("/cgi-bin/get_jsapi_ticket", .rejected(.revealsToken)),
+        Row("/cgi-bin/corpgroup/corp/gettoken", .rejected(.revealsToken)),
+        Row("/cgi-bin/openapi/rid/", .rejected(.revealsToken)),  // Returns an earlier request's URL and token.
 
         Row("/tcb/getqcloudtoken", .tokenIfNamed),  // Keys for Tencent Cloud.
         Row("/tcb/getcodesecret", .tokenIfNamed),  // The key that protects cloud function code.
@@ -94,7 +94,7 @@ struct WeChatPath {
     /// Whether the path is short and contains nothing that a server might decode or resolve, such as `%2f` or `..`.
     let isPlain: Bool
     let segmentCount: Int
-    let treatment: Treatment
+    let handling: Handling
     /// The path of the matching row, which is safe to quote in a message even for an unauthenticated request.
     let pattern: String?
 
@@ -126,7 +126,7 @@ struct WeChatPath {
         self.text = String(utf8: bytes)
         self.isPlain = isPlain
         self.segmentCount = segments.count
-        self.treatment = row?.treatment ?? .token
+        self.handling = row?.handling ?? .token
         self.pattern = row?.path
         self.folded = folded
     }
@@ -144,18 +144,18 @@ struct WeChatPath {
         /// The path in lowercase, where a trailing slash matches every path below it.
         let path: String
         let bytes: [UInt8]
-        let treatment: Treatment
+        let handling: Handling
 
-        init(_ path: String, _ treatment: Treatment) {
+        init(_ path: String, _ handling: Handling) {
             self.path = path
             self.bytes = Array(path.utf8)
-            self.treatment = treatment
+            self.handling = handling
         }
 
         /// False if the row sends the AppSecret or allows calls without a key.
         var restricts: Bool {
-            switch treatment {
-            case .token, .tokenIfNamed, .refused: true
+            switch handling {
+            case .token, .tokenIfNamed, .rejected: true
             case .appSecret, .keyless: false
             }
         }

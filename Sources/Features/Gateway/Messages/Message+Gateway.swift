@@ -59,7 +59,7 @@ extension Message {
         advice: Localized(en: "fetch a new access_token", zh: "请重新获取 access_token")
     )
 
-    package static func basicAuthenticationRefused(client: String) -> Message {
+    package static func basicAuthenticationRejected(client: String) -> Message {
         Message(
             code: "gateway.basic",
             severity: .info,
@@ -124,7 +124,7 @@ extension Message {
         )
     }
 
-    package static func pathNotNamed(client: String, path: String) -> Message {
+    package static func pathNotListed(client: String, path: String) -> Message {
         Message(
             code: "gateway.path-not-listed",
             severity: .info,
@@ -288,7 +288,7 @@ extension Message {
         )
     }
 
-    package static func callUnanswered(detail: String) -> Message {
+    package static func callGotNoResponse(detail: String) -> Message {
         Message(
             code: "gateway.no-response",
             severity: .warning,

@@ -36,7 +36,7 @@ extension Message {
         )
     }
 
-    package static func loginAnswerUnexpected(status: Int) -> Message {
+    package static func loginResponseUnexpected(status: Int) -> Message {
         Message(
             code: "login.not-json",
             severity: .info,

@@ -79,7 +79,7 @@ package struct Callers: Sendable {
 
         try requester.accept(as: holder)
         if authorization.isBasic, mayBeBrowser(request, of: client) {
-            throw client.rejection(.basicAuthenticationRefused(client: client.id))
+            throw client.rejection(.basicAuthenticationRejected(client: client.id))
         }
         return client
     }

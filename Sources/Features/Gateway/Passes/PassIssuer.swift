@@ -48,7 +48,7 @@ package struct PassIssuer: Sendable {
             throw APIError(.unauthorized, .badPass, errcode: 42_001)
         }
         let app = directory.app(id: pass.app)
-        guard let key = client.keys.first(where: { isGenuine(text, claiming: pass, clientKey: $0, app: app) }) else {
+        guard let key = client.keys.first(where: { isAuthentic(text, claiming: pass, clientKey: $0, app: app) }) else {
             throw APIError(.unauthorized, .badPass, errcode: 42_001)
         }
         // Treat a pass from an expired key as unauthenticated, so that it cannot raise alarms in the client's name.
@@ -72,7 +72,7 @@ package struct PassIssuer: Sendable {
         return pass.text(withSignature: Array(signature))
     }
 
-    private func isGenuine(_ text: String, claiming pass: Pass, clientKey: Client.Key, app: App?) -> Bool {
+    private func isAuthentic(_ text: String, claiming pass: Pass, clientKey: Client.Key, app: App?) -> Bool {
         var keyrings = [keyring]
         if let formerKeyring, pass.expiry <= lastFormerExpiry {
             keyrings.append(formerKeyring)

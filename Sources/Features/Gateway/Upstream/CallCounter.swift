@@ -16,14 +16,14 @@ package final class CallCounter: Sendable {
         case errcode(Int)
         case httpError(Int)
         case notSent
-        case noAnswer
+        case noResponse
 
         fileprivate var label: String {
             switch self {
             case .errcode(let errcode): String(errcode)
             case .httpError(let status): "http-\(status)"
             case .notSent: "not-sent"
-            case .noAnswer: "no-response"
+            case .noResponse: "no-response"
             }
         }
     }

@@ -16,10 +16,10 @@ extension Response {
     /// Streams WeChat's response at the pace at which the caller reads it.
     ///
     /// If WeChat aborts the response, the caller's connection is aborted too.
-    init(relaying answer: Upstream.Answer, on connection: Connection, holding slot: Slots.Slot) {
+    init(relaying response: Upstream.PartialResponse, on connection: Connection, holding slot: Slots.Slot) {
         // An uploaded file must not be able to run scripts on the console's origin.
         var headers: HTTPFields = [.contentSecurityPolicy: "sandbox"]
-        for header in answer.start.headers {
+        for header in response.start.headers {
             guard let name = HTTPField.Name(header.name), !Self.droppedHeaders.contains(name.canonicalName) else {
                 continue
             }
@@ -28,21 +28,21 @@ extension Response {
             headers.append(HTTPField(name: name, value: value))
         }
         self.init(
-            status: HTTPResponse.Status(code: answer.start.status, reasonPhrase: answer.start.reason),
+            status: HTTPResponse.Status(code: response.start.status, reasonPhrase: response.start.reason),
             headers: headers,
-            body: Self.body(of: answer, on: connection.channel.eventLoop, holding: slot)
+            body: Self.body(of: response, on: connection.channel.eventLoop, holding: slot)
         )
     }
 
     private static func body(
-        of answer: Upstream.Answer,
+        of response: Upstream.PartialResponse,
         on loop: any EventLoop,
         holding slot: Slots.Slot
     ) -> ResponseBody {
-        let start = ByteBuffer(bytes: answer.start.body)
-        if answer.start.isComplete { return ResponseBody(byteBuffer: start) }
+        let start = ByteBuffer(bytes: response.start.body)
+        if response.start.isComplete { return ResponseBody(byteBuffer: start) }
 
-        return ResponseBody(contentLength: answer.start.contentLength) { [rest = answer.rest] writer in
+        return ResponseBody(contentLength: response.start.contentLength) { [rest = response.rest] writer in
             defer { extendLifetime(slot) }
             try await writer.write(start)
             var isComplete = false

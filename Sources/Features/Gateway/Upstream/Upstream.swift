@@ -12,7 +12,7 @@ import WeChatAPI
 /// Sends calls to WeChat, each at most once, and records the outcome.
 final class Upstream: Sendable {
     /// The start of WeChat's response, and a stream for the rest.
-    struct Answer {
+    struct PartialResponse {
         /// The head and the first part of the body, with the token masked.
         let start: CurlResponse
         let rest: CurlStream
@@ -45,7 +45,7 @@ final class Upstream: Sendable {
     /// Sends a call, and returns once the start of WeChat's response has arrived.
     /// - Throws: 503 if nothing was sent, or 504 if WeChat may have executed the call. If the client has lost access
     ///   since its request arrived, nothing is sent and the revocation is thrown.
-    func send(_ call: Call, _ upload: Upload, token: Token?) async throws(APIError) -> Answer {
+    func send(_ call: Call, _ upload: Upload, token: Token?) async throws(APIError) -> PartialResponse {
         try call.requester.confirmAccess()
         guard var body = await upload.next() else {
             throw failure(of: call, after: Self.incompleteBody(wasSent: false))
@@ -56,13 +56,18 @@ final class Upstream: Sendable {
 
         do {
             let (response, rest) = try await transfer(call, upload, startingWith: body, token: token)
-            return answer(to: call, from: response, rest: rest, token: token)
+            return makeResponse(to: call, from: response, rest: rest, token: token)
         } catch {
             throw failure(of: call, after: error)
         }
     }
 
-    private func answer(to call: Call, from response: CurlResponse, rest: CurlStream, token: Token?) -> Answer {
+    private func makeResponse(
+        to call: Call,
+        from response: CurlResponse,
+        rest: CurlStream,
+        token: Token?
+    ) -> PartialResponse {
         let reply = response.body.count <= Self.peekBytes ? WeChatReply(relayed: response) : nil
         counter.count(call, as: response.status < 300 ? .errcode(reply?.errcode ?? 0) : .httpError(response.status))
         call.requester.attribution.note { facts in
@@ -73,7 +78,7 @@ final class Upstream: Sendable {
             updateAddressAlarm(after: call, reply, token: token)
         }
         let masked = token.map { TokenMask($0).applied(to: response) }
-        return Answer(start: masked ?? response, rest: rest, reply: reply)
+        return PartialResponse(start: masked ?? response, rest: rest, reply: reply)
     }
 
     private func transfer(
@@ -104,10 +109,10 @@ final class Upstream: Sendable {
     }
 
     private func failure(of call: Call, after error: CurlError) -> APIError {
-        counter.count(call, as: error.wasSent ? .noAnswer : .notSent)
+        counter.count(call, as: error.wasSent ? .noResponse : .notSent)
         let message: Message =
             if error.wasSent {
-                .callUnanswered(detail: "\(error)")
+                .callGotNoResponse(detail: "\(error)")
             } else {
                 .callNotSent(cause: error.fetchFailure.message)
             }
@@ -123,7 +128,7 @@ final class Upstream: Sendable {
         // the problem is real, other calls will raise it.
         guard let app = call.app, !call.path.isDownload else { return }
 
-        if reply.refusesAddress {
+        if reply.rejectsAddress {
             alarmsRaisedByLogin.withLock { apps in
                 if call.isLogin {
                     apps.insert(app.id)

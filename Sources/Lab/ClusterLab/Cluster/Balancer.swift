@@ -35,7 +35,7 @@ package enum Balancer: String, CaseIterable, Sendable {
         if let certificate = cluster.certificate {
             addTLS(to: &text, with: certificate)
         }
-        if cluster.plan.isPatient {
+        if cluster.plan.hasLongTimeouts {
             stretchTimeouts(in: &text)
         }
         adaptToOrdinaryUser(&text, folder: cluster.sandbox.path)

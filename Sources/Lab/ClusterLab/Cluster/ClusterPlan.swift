@@ -35,7 +35,7 @@ package struct ClusterPlan: Sendable {
     /// Whether to extend the balancers' and readers' timeouts for a busy machine.
     ///
     /// With this set, a frozen node delays reads.
-    package var isPatient = true
+    package var hasLongTimeouts = true
 
     // MARK: Redis
 

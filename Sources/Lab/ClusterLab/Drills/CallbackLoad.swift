@@ -26,7 +26,7 @@ package final class CallbackLoad: Sendable {
         var acknowledged: Set<String> = []
         var replyCount = 0
         var fetched: [String] = []
-        var isWorkerAway = false
+        var isWorkerOffline = false
         var listener: ChildProcess?
         var laptopKey = ""
     }
@@ -71,16 +71,16 @@ package final class CallbackLoad: Sendable {
     var missingCounts: [String: Int] { missingCounts(among: state.withLock { $0.acknowledged }) }
 
     /// Pushes distinct messages that share a sender and timestamp, and returns once each is answered or abandoned.
-    package func push(_ count: Int, perSecond: Int, _ manner: SimulatedPusher.Manner = .init()) async throws {
+    package func push(_ count: Int, perSecond: Int, _ options: SimulatedPusher.Options = .init()) async throws {
         let start = ContinuousClock.now
         try await (0..<count).concurrentMap(limit: 200) { index in
             try await Task.sleep(until: start + .seconds(index) / perSecond)
-            try await self.pushOne(manner)
+            try await self.pushOne(options)
         }
     }
 
     /// Pushes a new message, and returns once it is answered or abandoned.
-    func pushOne(_ manner: SimulatedPusher.Manner) async throws {
+    func pushOne(_ options: SimulatedPusher.Options) async throws {
         let number = state.withLock { state in
             state.pushCount += 1
             return state.pushCount
@@ -88,7 +88,7 @@ package final class CallbackLoad: Sendable {
         let front = cluster.front
         let pusher = SimulatedPusher(url: "\(front.url)/callback/\(Self.app)", keys: keys, caFile: front.caFile)
         let message = SimulatedPusher.text("message \(number)")
-        note(try await pusher.push(message, manner), to: message)
+        note(try await pusher.push(message, options), to: message)
     }
 
     /// Takes subscribers down (all of them by default).
@@ -97,7 +97,7 @@ package final class CallbackLoad: Sendable {
             switch subscriber {
             case .bot: bot.behave { _ in .hangUp }
             case .crm: crm.behave { _ in .status(502) }
-            case .worker: state.withLock { $0.isWorkerAway = true }
+            case .worker: state.withLock { $0.isWorkerOffline = true }
             case .laptop: await state.withLock { $0.listener }?.kill()
             }
         }
@@ -109,7 +109,7 @@ package final class CallbackLoad: Sendable {
             switch subscriber {
             case .bot: bot.behave(SimulatedSubscriber.echo)
             case .crm: crm.behave { _ in .success }
-            case .worker: state.withLock { $0.isWorkerAway = false }
+            case .worker: state.withLock { $0.isWorkerOffline = false }
             case .laptop: try await startListener()
             }
         }
@@ -150,12 +150,12 @@ package final class CallbackLoad: Sendable {
         state.withLock { $0.listener = listener }
     }
 
-    private func note(_ answer: SimulatedPusher.Answer, to message: String) {
+    private func note(_ outcome: SimulatedPusher.Outcome, to message: String) {
         state.withLock { state in
-            if answer.isAcknowledged {
+            if outcome.isAcknowledged {
                 state.acknowledged.insert(message)
             }
-            if case .reply = answer {
+            if case .reply = outcome {
                 state.replyCount += 1
             }
         }
@@ -178,7 +178,7 @@ package final class CallbackLoad: Sendable {
 
     private func keepFetching(as worker: LabClient) async {
         while !Task.isCancelled {
-            guard !state.withLock({ $0.isWorkerAway }), let response = try? await worker.get("/events?wait=1"),
+            guard !state.withLock({ $0.isWorkerOffline }), let response = try? await worker.get("/events?wait=1"),
                 let events = try? JSON.decode(Fetched.self, from: response.body).events
             else {
                 try? await Task.sleep(for: .milliseconds(200))

@@ -17,7 +17,7 @@ extension Drill {
         summary: Localized(en: "The leader gets SIGTERM.", zh: "向 leader 发送 SIGTERM。"),
         maxTakeover: .milliseconds(100)
     ) { _, recorder in
-        try await recorder.unseatLeader(Localized(en: "SIGTERM", zh: "收到 SIGTERM")) { leader in
+        try await recorder.deposeLeader(Localized(en: "SIGTERM", zh: "收到 SIGTERM")) { leader in
             try await leader.stop()
         }
     }
@@ -27,7 +27,7 @@ extension Drill {
         summary: Localized(en: "An operator tells the leader to step down.", zh: "手动切换 leader。"),
         maxTakeover: .milliseconds(100)
     ) { _, recorder in
-        try await recorder.unseatLeader(Localized(en: "step-down", zh: "手动切换")) { leader in
+        try await recorder.deposeLeader(Localized(en: "step-down", zh: "手动切换")) { leader in
             try await leader.http.post("/operate/step-down")
         }
     }
@@ -40,7 +40,7 @@ extension Drill {
         ),
         maxTakeover: .milliseconds(200)
     ) { _, recorder in
-        try await recorder.unseatLeader(Localized(en: "SIGKILL, then release", zh: "被 SIGKILL 杀掉，随后释放租约")) { leader in
+        try await recorder.deposeLeader(Localized(en: "SIGKILL, then release", zh: "被 SIGKILL 杀掉，随后释放租约")) { leader in
             await leader.kill()
             try await leader.release()
         }
@@ -51,7 +51,7 @@ extension Drill {
         summary: Localized(en: "The leader is killed without releasing its lease.", zh: "杀掉 leader，不释放租约。"),
         maxTakeover: .milliseconds(3500)
     ) { _, recorder in
-        try await recorder.unseatLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { leader in
+        try await recorder.deposeLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { leader in
             await leader.kill()
         }
     }
@@ -72,7 +72,7 @@ extension Drill {
         // The leader dies before it responds, so send the request in the background and ignore its error.
         async let _ = leader.http.forceRefresh(victimApp) { cluster.wechat.hasStruck }
         try await eventually("the call arrives") { cluster.wechat.hasStruck }
-        try await recorder.unseatLeader(
+        try await recorder.deposeLeader(
             Localized(en: "SIGKILL during a call, then release", zh: "请求微信途中被 SIGKILL 杀掉，随后释放租约")
         ) { leader in
             await leader.kill()
@@ -89,7 +89,7 @@ extension Drill {
         ),
         maxTakeover: .milliseconds(3500)
     ) { _, recorder in
-        try await recorder.unseatLeader(Localized(en: "SIGSTOP", zh: "被 SIGSTOP 冻结")) { leader in
+        try await recorder.deposeLeader(Localized(en: "SIGSTOP", zh: "被 SIGSTOP 冻结")) { leader in
             leader.send(.suspend)
         }
         try await Task.sleep(for: .seconds(3))
@@ -104,7 +104,7 @@ extension Drill {
         maxTakeover: .milliseconds(3500),
         hasRelays: true
     ) { _, recorder in
-        try await recorder.unseatLeader(Localized(en: "cut off", zh: "网络被切断")) { leader in
+        try await recorder.deposeLeader(Localized(en: "cut off", zh: "网络被切断")) { leader in
             leader.relays[.redis]?.cut()
             leader.relays[.peers]?.cut()
         }
@@ -116,7 +116,7 @@ extension Drill {
         summary: Localized(en: "Only the leader cannot reach WeChat.", zh: "只有 leader 连不上微信。"),
         hasRelays: true
     ) { cluster, recorder in
-        try await recorder.unseatLeader(Localized(en: "cut off from WeChat", zh: "到微信的网络被切断")) { leader in
+        try await recorder.deposeLeader(Localized(en: "cut off from WeChat", zh: "到微信的网络被切断")) { leader in
             leader.relays[.wechat]?.cut()
             try await eventually("the leader detects the outage from token reports", every: .milliseconds(200)) {
                 try await leader.http.report(cluster.wechat.token(of: victimApp), of: victimApp)
@@ -235,7 +235,7 @@ extension Drill {
             try await Task.sleep(for: .seconds(2))
             recorder.note(Localized(en: "all subscribers go down", zh: "所有订阅方下线"))
             await load.leave()
-            try await recorder.unseatLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { await $0.kill() }
+            try await recorder.deposeLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { await $0.kill() }
             recorder.note(Localized(en: "Redis master: SIGKILL", zh: "杀掉 Redis 主节点"))
             await cluster.redis.stop()
             try await pushing

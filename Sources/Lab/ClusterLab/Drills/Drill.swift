@@ -8,8 +8,8 @@ package struct Drill: Sendable {
         package var hasTLS = false
         package var balancer = Balancer.haproxy
         package var readsPerSecond = 200
-        /// See ``ClusterPlan/isPatient``.
-        package var isPatient = false
+        /// See ``ClusterPlan/hasLongTimeouts``.
+        package var hasLongTimeouts = false
         /// Another version of `wxkeeper` for the followers to run.
         package var followerProgram: String?
 
@@ -75,7 +75,7 @@ package struct Drill: Sendable {
         plan.hasSentinel = hasSentinel
         plan.hasTLS = options.hasTLS
         plan.balancers = [options.balancer]
-        plan.isPatient = options.isPatient
+        plan.hasLongTimeouts = options.hasLongTimeouts
         return plan
     }
 

@@ -128,7 +128,7 @@ package struct DrillReport {
                 break
             case .notSent:
                 lines.append(Localized(en: "\(count) rejected before sending", zh: "\(count) 次发出前被拒绝"))
-            case .refusedByWeChat:
+            case .rejectedByWeChat:
                 lines.append(Localized(en: "\(count) rejected by WeChat", zh: "\(count) 次微信返回错误"))
             case .unanswered:
                 let delivered = results.map(\.unansweredButDone).reduce(0, +)

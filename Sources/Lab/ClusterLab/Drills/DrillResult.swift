@@ -144,7 +144,7 @@ extension DrillResult {
             failedReads: failedReads,
             callsSucceeded: calls(that: .done),
             callsNotSent: calls(that: .notSent),
-            callsRejectedByWechat: calls(that: .refusedByWeChat),
+            callsRejectedByWechat: calls(that: .rejectedByWeChat),
             callsWithoutResponse: calls(that: .unanswered),
             callsRepeated: repeatedCalls,
             overlaps: overlaps,

@@ -8,7 +8,7 @@ struct GatewayCall {
         /// A node or the balancer rejected the call before sending it, so it is safe to retry.
         case notSent
         /// WeChat responded with an errcode.
-        case refusedByWeChat
+        case rejectedByWeChat
         /// The call may or may not have been executed.
         case unanswered
 
@@ -22,7 +22,7 @@ struct GatewayCall {
                 self = .done
             } else {
                 let hasRequestID = response["errmsg"]?.contains(" rid: ") == true
-                self = hasRequestID ? .refusedByWeChat : .notSent
+                self = hasRequestID ? .rejectedByWeChat : .notSent
             }
         }
     }
@@ -41,7 +41,7 @@ struct GatewayCall {
     var wasMisreported: Bool {
         switch outcome {
         case .done: deliveries == 0
-        case .notSent, .refusedByWeChat: deliveries > 0
+        case .notSent, .rejectedByWeChat: deliveries > 0
         case .unanswered: false
         }
     }

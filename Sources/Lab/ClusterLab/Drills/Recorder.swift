@@ -105,7 +105,7 @@ package final class Recorder: Sendable {
     /// Applies a fault to the leader, and measures the time until another node takes over.
     ///
     /// The measurement does not wait for `fault`, because a stopping leader hands over long before it exits.
-    func unseatLeader(
+    func deposeLeader(
         _ description: Localized,
         by fault: @escaping @Sendable (LabNode) async throws -> Void
     ) async throws {
@@ -120,7 +120,7 @@ package final class Recorder: Sendable {
 
     private var now: Duration { cluster.wechat.now - origin }
 
-    private var timeout: Duration { .seconds(cluster.plan.isPatient ? 30 : 10) }
+    private var timeout: Duration { .seconds(cluster.plan.hasLongTimeouts ? 30 : 10) }
 
     private func keepReading(perSecond rate: Int) async {
         await repeatUntilFinished(every: .seconds(1) / rate, maxConcurrent: Self.maxConcurrentRequests) { number in

@@ -87,14 +87,14 @@ package struct StormDrill: Sendable {
         plan.hasSentinel = hasSentinel
         plan.hasTLS = options.hasTLS
         plan.balancers = [options.balancer]
-        plan.isPatient = options.isPatient
+        plan.hasLongTimeouts = options.hasLongTimeouts
         return plan
     }
 
     /// Sends two pushes a second, duplicating every fourth concurrently and retrying those that time out.
     private func pushing(to callbacks: CallbackLoad) -> Recorder.Load {
         Recorder.Load(period: .milliseconds(500), maxConcurrent: 64) { number in
-            try? await callbacks.pushOne(SimulatedPusher.Manner { $0.overlaps = number.isMultiple(of: 4) })
+            try? await callbacks.pushOne(SimulatedPusher.Options { $0.overlaps = number.isMultiple(of: 4) })
         }
     }
 

@@ -1,30 +1,30 @@
 import KeeperCore
 
 /// A node's request to Redis, WeChat or another node, which ends with exactly one event: a response or a timeout.
-final class PendingRequest<Answer> {
+final class PendingRequest<Response> {
     /// When the node gives up, in true time.
     let deadline: Double
 
     private unowned let node: SimulatedNode
     /// Keeps a response from reaching a process that started after the request was sent.
     private let generation: Int
-    private let makeEvent: (Answer?) -> Event
+    private let makeEvent: (Response?) -> Event
     private var hasEnded = false
 
     /// Starts a request, and calls `makeEvent` with nil if no response arrives within `limit` seconds.
-    init(from node: SimulatedNode, within limit: Double, makeEvent: @escaping (Answer?) -> Event) {
+    init(from node: SimulatedNode, within limit: Double, makeEvent: @escaping (Response?) -> Event) {
         self.node = node
         self.makeEvent = makeEvent
         generation = node.generation
         deadline = node.world.now + limit
-        answer(nil, after: limit)
+        complete(with: nil, after: limit)
     }
 
-    func answer(_ answer: Answer?, after delay: Double) {
+    func complete(with response: Response?, after delay: Double) {
         node.after(delay, generation: generation) { [self] in
             guard !hasEnded else { return }
             hasEnded = true
-            node.handle(makeEvent(answer))
+            node.handle(makeEvent(response))
         }
     }
 }

@@ -3,10 +3,10 @@ import KeeperCore
 // Checks the guarantees that every node gives its callers against WeChat's actual state.
 extension SimulatedNode {
     /// Checks a response, which was due at `deadline` in true time unless the process was frozen then.
-    func check(_ answer: RefreshResponse, to request: RefreshRequest, deadline: Double) {
+    func check(_ response: RefreshResponse, to request: RefreshRequest, deadline: Double) {
         world.expect(world.now < max(deadline, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
 
-        if case .token(let grant) = answer, request.reason == .report(grant.credential.fingerprint) {
+        if case .token(let grant) = response, request.reason == .report(grant.credential.fingerprint) {
             world.expect(grant.isStillValid, "\(name) returned a reported token without checking it")
         }
     }
@@ -54,7 +54,7 @@ extension SimulatedNode {
     private func checkExpiry(of state: CredentialState) {
         guard let credential = state.credential else { return }
         // Allow for clock drift, and for a ticket of unknown age being trusted for a twelfth of its nominal lifetime.
-        let slack = 0.5 + world.weChat.life * (state.id.isTicket ? 0.1 : 0.01)
+        let slack = 0.5 + world.weChat.lifetime * (state.id.isTicket ? 0.1 : 0.01)
         let promisedExpiry = world.now + seconds(until: credential.expiresAt)
         let trueExpiry = world.weChat.expiry(of: credential.token)
         world.expect(promisedExpiry <= trueExpiry + slack, "\(name) overstates the lifetime of \(state.id)")

@@ -18,9 +18,9 @@ final class SimulatedNode {
     var cutFromRedisUntil = 0.0
     var cutFromPeersUntil = 0.0
     /// Until this time, the node's commands run but their replies are lost.
-    var deafUntil = 0.0
+    var dropsRepliesUntil = 0.0
     /// The error that keeps the node's calls from reaching WeChat, if any.
-    var obstacle: FetchFailure?
+    var unavailability: FetchFailure?
     var hasWrongSecret = false
 
     private(set) var isRunning = false
@@ -148,11 +148,11 @@ final class SimulatedNode {
         after(0) { [self] in
             let deadline = world.now + Schedule.maxRefreshWait.inSeconds / clockRate
             lastCaller += 1
-            callers[lastCaller] = { [unowned self] answer in
-                check(answer, to: request, deadline: deadline)
-                receive(answer)
+            callers[lastCaller] = { [unowned self] response in
+                check(response, to: request, deadline: deadline)
+                receive(response)
             }
-            handle(.asked(lastCaller, request, isForwarded: isForwarded))
+            handle(.refreshRequested(lastCaller, request, isForwarded: isForwarded))
         }
     }
 
@@ -201,10 +201,10 @@ final class SimulatedNode {
             after(world.between(0.01, 0.2)) { self.make(probe) }
         case .forward(let forward):
             send(forward)
-        case .answer(let caller, let answer):
+        case .respond(let caller, let response):
             let receive = callers.removeValue(forKey: caller)
             world.expect(receive != nil, "\(name) responded to a caller twice")
-            receive?(answer)
+            receive?(response)
         case .publish(let state):
             publish(state)
         case .publishAll(let states):
@@ -240,11 +240,11 @@ final class SimulatedNode {
 
     private func make(_ call: Action.Call) {
         let id = call.credentialID
-        if let obstacle, obstacle.contact == .addressRejected {
-            handle(.called(id, .refused(Rejection(failure: obstacle, reaction: .slowly))))
+        if let unavailability, unavailability.contact == .addressRejected {
+            handle(.called(id, .rejected(Rejection(failure: unavailability, reaction: .slowly))))
         } else if hasWrongSecret {
-            handle(.called(id, .refused(Rejection(errcode: 40125, .stop))))
-        } else if obstacle != nil || now >= call.deadline {
+            handle(.called(id, .rejected(Rejection(errcode: 40125, .stop))))
+        } else if unavailability != nil || now >= call.deadline {
             handle(.called(id, .notSent(.timeout)))
         } else {
             let request = PendingRequest<CallOutcome>(from: self, within: seconds(until: call.deadline)) { outcome in
@@ -255,7 +255,7 @@ final class SimulatedNode {
     }
 
     private func make(_ probe: Action.Probe) {
-        let outcome = obstacle.map(ProbeOutcome.inconclusive) ?? world.weChat.probe(probe.token, at: world.now)
+        let outcome = unavailability.map(ProbeOutcome.inconclusive) ?? world.weChat.probe(probe.token, at: world.now)
         deliver(.probed(probe.credentialID, outcome), after: world.latency())
     }
 
@@ -265,19 +265,19 @@ final class SimulatedNode {
             return
         }
 
-        let request = PendingRequest<RefreshResponse>(from: self, within: forward.timeout.inSeconds) { answer in
-            .forwarded(forward, answer)
+        let request = PendingRequest<RefreshResponse>(from: self, within: forward.timeout.inSeconds) { response in
+            .forwarded(forward, response)
         }
         guard reachesPeers, peer.reachesPeers else { return }
 
         // A forwarded request is encrypted for one specific process.
         guard peer.core.state.me.incarnation == forward.node.incarnation else {
-            request.answer(nil, after: world.latency())
+            request.complete(with: nil, after: world.latency())
             return
         }
-        peer.ask(forward.request, isForwarded: true) { [unowned world] answer in
+        peer.ask(forward.request, isForwarded: true) { [unowned world] response in
             if !world.chance(world.loss) {
-                request.answer(answer, after: world.latency())
+                request.complete(with: response, after: world.latency())
             }
         }
     }
@@ -292,6 +292,6 @@ extension Event {
 }
 
 extension FetchFailure {
-    static let timeout = FetchFailure(.noAnswer(detail: nil), contact: .failed)
-    static let addressRejected = FetchFailure(refusedWith: WeChatError(.addressRejected, errcode: 40164))
+    static let timeout = FetchFailure(.noResponse(detail: nil), contact: .failed)
+    static let addressRejected = FetchFailure(rejectedWith: WeChatError(.addressRejected, errcode: 40164))
 }

@@ -104,8 +104,8 @@ extension World {
     }
 
     private func sendBack(_ reply: StoreReply, to node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
-        guard node.reachesRedis, now >= node.deafUntil, !chance(loss) else { return }
-        request.answer(reply, after: redisLatency())
+        guard node.reachesRedis, now >= node.dropsRepliesUntil, !chance(loss) else { return }
+        request.complete(with: reply, after: redisLatency())
     }
 
     private func replicate() {

@@ -15,12 +15,12 @@ struct WeChatModel {
         var previous: Int?
     }
 
-    let life: Double
+    let lifetime: Double
     let overlap: Double
 
     /// The error to return instead of issuing a credential.
     var rejection: Rejection?
-    var refusesProbes = false
+    var rejectsProbes = false
     /// Whether WeChat executes credential requests without responding.
     var isMute = false
 
@@ -32,8 +32,8 @@ struct WeChatModel {
     private var issued: [Issued] = []
     private var series: [CredentialID: Series] = [:]
 
-    init(life: Double, overlap: Double) {
-        self.life = life
+    init(lifetime: Double, overlap: Double) {
+        self.lifetime = lifetime
         self.overlap = overlap
     }
 
@@ -64,14 +64,14 @@ struct WeChatModel {
     // MARK: API
 
     func probe(_ token: Token, at now: Double) -> ProbeOutcome {
-        if refusesProbes { return .refused(Rejection(errcode: 45009, .slowly)) }
+        if rejectsProbes { return .rejected(Rejection(errcode: 45009, .slowly)) }
         return accepts(token, at: now) ? .alive : .dead(errcode: 40001)
     }
 
     mutating func fetch(_ id: CredentialID, _ kind: CallKind, at now: Double) -> CallOutcome {
-        if let rejection { return .refused(rejection) }
+        if let rejection { return .rejected(rejection) }
         if case .ticket(_, let token) = kind, !accepts(token, at: now) {
-            return .refused(Rejection(errcode: 40001, .backOff))
+            return .rejected(Rejection(errcode: 40001, .backOff))
         }
 
         if kind.rotates {
@@ -83,8 +83,8 @@ struct WeChatModel {
         guard let newest = series[id]?.newest, issued[newest].worksUntil - now > renewalWindow else {
             return issue(id, at: now)
         }
-        let claimedLife = id.isTicket ? life : issued[newest].expiry - now
-        return .issued(token: Token(String(newest)), life: .seconds(claimedLife))
+        let claimedLifetime = id.isTicket ? lifetime : issued[newest].expiry - now
+        return .issued(token: Token(String(newest)), lifetime: .seconds(claimedLifetime))
     }
 
     private mutating func issue(_ id: CredentialID, at now: Double) -> CallOutcome {
@@ -97,9 +97,9 @@ struct WeChatModel {
         }
 
         let index = issued.count
-        issued.append(Issued(expiry: now + life, worksUntil: now + life))
+        issued.append(Issued(expiry: now + lifetime, worksUntil: now + lifetime))
         series[id] = Series(newest: index, previous: old?.newest)
-        return .issued(token: Token(String(index)), life: .seconds(life))
+        return .issued(token: Token(String(index)), lifetime: .seconds(lifetime))
     }
 }
 
@@ -123,9 +123,9 @@ extension World {
                 expectNoSilentLoss(of: id)
             }
 
-            let isAnswerLost = weChat.isMute || chance(min(3 * loss, 0.1))
-            if !isAnswerLost {
-                request.answer(outcome, after: between(0.01, 0.1))
+            let isResponseLost = weChat.isMute || chance(min(3 * loss, 0.1))
+            if !isResponseLost {
+                request.complete(with: outcome, after: between(0.01, 0.1))
             }
         }
     }
@@ -133,6 +133,6 @@ extension World {
 
 extension Rejection {
     init(errcode: Int, _ reaction: Reaction) {
-        self.init(failure: FetchFailure(refusedWith: WeChatError(.other, errcode: errcode)), reaction: reaction)
+        self.init(failure: FetchFailure(rejectedWith: WeChatError(.other, errcode: errcode)), reaction: reaction)
     }
 }

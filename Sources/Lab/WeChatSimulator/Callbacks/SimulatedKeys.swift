@@ -34,7 +34,7 @@ package struct SimulatedKeys: Sendable {
     }
 
     /// Encrypts a message into the text for `Encrypt`, with `claimedLength` overriding the length field.
-    func seal(_ message: String, claimedLength: Int? = nil) -> String {
+    func encrypt(_ message: String, claimedLength: Int? = nil) -> String {
         let length = claimedLength ?? message.utf8.count
         var plain = Crypto.randomBytes(16) + [24, 16, 8, 0].map { UInt8(length >> $0 & 0xFF) }
         plain += (message + receiver).utf8
@@ -44,10 +44,10 @@ package struct SimulatedKeys: Sendable {
     }
 
     /// Decrypts the message in an envelope, or returns nil unless the signature, key and receiver are correct.
-    func open(_ envelope: String, signature given: String?, timestamp: String?, nonce: String?) -> String? {
+    func decrypt(_ envelope: String, signature given: String?, timestamp: String?, nonce: String?) -> String? {
         guard let text = envelope.callbackField("Encrypt"), let timestamp, let nonce else { return nil }
-        guard given == signature(timestamp, nonce, text), let sealed = Data(base64Encoded: text) else { return nil }
-        guard let plain = Crypto.decryptCBC(Array(sealed), key: key, iv: Array(key.prefix(16))) else { return nil }
+        guard given == signature(timestamp, nonce, text), let encrypted = Data(base64Encoded: text) else { return nil }
+        guard let plain = Crypto.decryptCBC(Array(encrypted), key: key, iv: Array(key.prefix(16))) else { return nil }
 
         let length = plain.dropFirst(16).prefix(4).reduce(0) { $0 << 8 | Int($1) }
         let content = plain.dropFirst(20).dropLast(Int(plain.last ?? 0))
@@ -56,8 +56,8 @@ package struct SimulatedKeys: Sendable {
     }
 
     /// Encrypts a reply as a program would.
-    func sealedReply(_ message: String) -> String {
-        let text = seal(message)
+    func encryptedReply(_ message: String) -> String {
+        let text = encrypt(message)
         let timestamp = "\(Int(Date.now.timeIntervalSince1970))"
         return """
             <xml><Encrypt><![CDATA[\(text)]]></Encrypt><MsgSignature>\(signature(timestamp, "7", text))</MsgSignature>\
@@ -66,8 +66,8 @@ package struct SimulatedKeys: Sendable {
     }
 
     /// Decrypts a reply, or returns nil if WeChat would fail to.
-    func openReply(_ body: String) -> String? {
-        open(
+    func decryptReply(_ body: String) -> String? {
+        decrypt(
             body,
             signature: body.callbackField("MsgSignature"),
             timestamp: body.callbackField("TimeStamp"),

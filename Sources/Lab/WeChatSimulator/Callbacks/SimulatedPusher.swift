@@ -5,15 +5,15 @@ import Synchronization
 
 /// Pushes messages to a callback URL as WeChat does, waiting five seconds and retrying only after a timeout.
 ///
-/// Where the documentation is silent or disagrees with developers' reports, `Manner` selects the behavior.
+/// Where the documentation is silent or disagrees with developers' reports, `Options` selects the behavior.
 package final class SimulatedPusher: Sendable {
-    package struct Manner: Sendable {
+    package struct Options: Sendable {
         /// The documentation says three retries, but developers observe three attempts in total.
         package var attempts = 3
         /// How long each attempt waits for a response.
         package var timeout = Duration.seconds(5)
         /// Whether a retry has a new timestamp, nonce and ciphertext.
-        package var sealsAfresh = true
+        package var reencryptsRetries = true
         /// Whether the first attempt is sent twice concurrently, as when a retry overlaps it on another node.
         package var overlaps = false
         /// Whether the envelope also has the message's fields in plaintext.
@@ -24,7 +24,7 @@ package final class SimulatedPusher: Sendable {
         package var failuresBeforePause: Int?
         package var flaw: Flaw?
 
-        package init(_ change: (inout Manner) -> Void = { _ in }) {
+        package init(_ change: (inout Options) -> Void = { _ in }) {
             change(&self)
         }
     }
@@ -39,7 +39,7 @@ package final class SimulatedPusher: Sendable {
         case fiveHoursOld = "old"
     }
 
-    package enum Answer: Equatable, Sendable {
+    package enum Outcome: Equatable, Sendable {
         case success
         /// The decrypted reply.
         case reply(String)
@@ -94,30 +94,30 @@ package final class SimulatedPusher: Sendable {
 
     /// Pushes an XML or JSON message, and throws only if the URL is malformed.
     @discardableResult
-    package func push(_ message: String, _ manner: Manner = Manner()) async throws -> Answer {
+    package func push(_ message: String, _ options: Options = Options()) async throws -> Outcome {
         guard failures.withLock({ $0.pausedUntil <= .now }) else { return .silence }
 
-        let first = try request(for: message, manner)
-        async let overlapping = manner.overlaps ? send(try request(for: message, manner), manner) : .silence
-        var answer = await send(first, manner)
-        for _ in 1..<max(manner.attempts, 1) where answer == .silence {
-            answer = await send(manner.sealsAfresh ? try request(for: message, manner) : first, manner)
+        let first = try request(for: message, options)
+        async let overlapping = options.overlaps ? send(try request(for: message, options), options) : .silence
+        var outcome = await send(first, options)
+        for _ in 1..<max(options.attempts, 1) where outcome == .silence {
+            outcome = await send(options.reencryptsRetries ? try request(for: message, options) : first, options)
         }
 
         // The user sees the reply to any attempt.
         let other = try await overlapping
         if case .reply = other {
-            answer = other
-        } else if !answer.isAcknowledged, other.isAcknowledged {
-            answer = other
+            outcome = other
+        } else if !outcome.isAcknowledged, other.isAcknowledged {
+            outcome = other
         }
-        count(answer, pausingAfter: manner.failuresBeforePause)
-        return answer
+        count(outcome, pausingAfter: options.failuresBeforePause)
+        return outcome
     }
 
-    private func count(_ answer: Answer, pausingAfter limit: Int?) {
+    private func count(_ outcome: Outcome, pausingAfter limit: Int?) {
         failures.withLock { failures in
-            failures.count = answer.isAcknowledged ? 0 : failures.count + 1
+            failures.count = outcome.isAcknowledged ? 0 : failures.count + 1
             if failures.count == limit {
                 failures = Failures(pausedUntil: .now + .seconds(60))
             }
@@ -125,8 +125,8 @@ package final class SimulatedPusher: Sendable {
     }
 
     /// Sends one attempt, which takes the full timeout even if the connection fails.
-    private func send(_ request: CurlRequest, _ manner: Manner) async -> Answer {
-        let deadline = ContinuousClock.now + manner.timeout
+    private func send(_ request: CurlRequest, _ options: Options) async -> Outcome {
+        let deadline = ContinuousClock.now + options.timeout
         guard let response = try? await Self.curl.send(request, before: deadline) else {
             try? await Task.sleep(until: deadline)
             return .silence
@@ -134,13 +134,13 @@ package final class SimulatedPusher: Sendable {
         guard response.status == 200 else { return .status(response.status) }
         if ["", "success"].contains(response.text) { return .success }
         guard keys.aesKey != nil else { return .reply(response.text) }
-        return keys.openReply(response.text).map(Answer.reply) ?? .unusableReply
+        return keys.decryptReply(response.text).map(Outcome.reply) ?? .unusableReply
     }
 
-    private func request(for message: String, _ manner: Manner) throws -> CurlRequest {
+    private func request(for message: String, _ options: Options) throws -> CurlRequest {
         var keys = keys
         var time = Int(Date.now.timeIntervalSince1970)
-        switch manner.flaw {
+        switch options.flaw {
         case .unencrypted: keys.aesKey = nil
         case .wrongToken: keys.token += "x"
         case .wrongReceiver: keys.receiver += "x"
@@ -150,15 +150,15 @@ package final class SimulatedPusher: Sendable {
 
         let nonce = "\(Int32.random(in: 1 ... .max))"
         var query = [(name: "timestamp", value: "\(time)"), (name: "nonce", value: nonce)]
-        if !manner.isWeCom {
+        if !options.isWeCom {
             query.append(("signature", keys.signature("\(time)", nonce)))
         }
         var body = message
         if keys.aesKey != nil {
-            let text = keys.seal(message, claimedLength: manner.flaw == .lengthBeyondBuffer ? 1 << 30 : nil)
-            query += manner.isWeCom ? [] : [("encrypt_type", "aes")]
+            let text = keys.encrypt(message, claimedLength: options.flaw == .lengthBeyondBuffer ? 1 << 30 : nil)
+            query += options.isWeCom ? [] : [("encrypt_type", "aes")]
             query.append(("msg_signature", keys.signature("\(time)", nonce, text)))
-            body = Self.envelope(around: text, for: message, manner)
+            body = Self.envelope(around: text, for: message, options)
         }
 
         let headers = ["Content-Type": "text/xml", "User-Agent": "Mozilla/4.0"]
@@ -166,12 +166,12 @@ package final class SimulatedPusher: Sendable {
         return CurlRequest(target, method: "POST", headers: headers, body: Array(body.utf8), caFile: caFile)
     }
 
-    private static func envelope(around text: String, for message: String, _ manner: Manner) -> String {
+    private static func envelope(around text: String, for message: String, _ options: Options) -> String {
         if message.hasPrefix("{") { return #"{"ToUserName":"gh_account","Encrypt":"\#(text)"}"# }
 
-        let prolog = manner.flaw == .doctype ? "<!DOCTYPE xml [<!ENTITY e SYSTEM 'file:///etc/passwd'>]>" : ""
+        let prolog = options.flaw == .doctype ? "<!DOCTYPE xml [<!ENTITY e SYSTEM 'file:///etc/passwd'>]>" : ""
         let opening =
-            manner.isCompatible ? message.dropLast("</xml>".count) : "<xml><ToUserName>gh_account</ToUserName>"
+            options.isCompatible ? message.dropLast("</xml>".count) : "<xml><ToUserName>gh_account</ToUserName>"
         return "\(prolog)\(opening)<Encrypt><![CDATA[\(text)]]></Encrypt></xml>"
     }
 }

@@ -96,7 +96,7 @@ package final class SimulatedSubscriber: Sendable {
         let text: String
         switch reaction {
         case .success: text = "success"
-        case .reply(let reply): text = keys.aesKey == nil ? reply : keys.sealedReply(reply)
+        case .reply(let reply): text = keys.aesKey == nil ? reply : keys.encryptedReply(reply)
         case .body(let body): text = body
         case .status(let code):
             let fields: HTTPFields = [.contentLength: "0", .location: url]
@@ -116,7 +116,7 @@ package final class SimulatedSubscriber: Sendable {
     private func message(in body: String, query pairs: [(String, String)]) -> String? {
         let query = Dictionary(pairs) { first, _ in first }
         guard keys.aesKey == nil else {
-            return keys.open(
+            return keys.decrypt(
                 body,
                 signature: query["msg_signature"],
                 timestamp: query["timestamp"],

@@ -5,7 +5,7 @@ extension SimulatedFault {
     enum ControlName: String, CaseIterable {
         case delay
         case hang
-        case lostAnswer = "lost-response"
+        case lostResponse = "lost-response"
         case truncated
         case resetBefore = "reset-before"
         case resetAfter = "reset-after"
@@ -41,7 +41,7 @@ extension SimulatedFault {
         switch kind {
         case .delay: .delay
         case .hang: .hang
-        case .lostAnswer: .lostAnswer
+        case .lostResponse: .lostResponse
         case .resetBefore: .resetBefore
         case .resetAfter: .resetAfter
         case .error: .error
@@ -66,7 +66,7 @@ extension SimulatedFault {
         switch name {
         case .delay: return .delay
         case .hang: return .hang
-        case .lostAnswer: return .lostAnswer
+        case .lostResponse: return .lostResponse
         case .truncated: return .truncated
         case .resetBefore: return .resetBefore
         case .resetAfter: return .resetAfter

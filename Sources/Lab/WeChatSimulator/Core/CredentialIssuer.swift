@@ -2,7 +2,7 @@ import Basics
 package import KeeperCore
 
 /// The state of a token or ticket at one moment.
-package struct CredentialStanding: Sendable {
+package struct IssuedCredentialState: Sendable {
     /// The app's id, or the corporation for a WeCom jsapi ticket.
     package let owner: String
     package let type: TokenType
@@ -31,7 +31,7 @@ struct CredentialIssuer: Sendable {
         var usableUntil: Instant
         var isRevoked = false
 
-        func lifeLeft(at now: Instant) -> Duration {
+        func remainingLifetime(at now: Instant) -> Duration {
             isRevoked ? .zero : (expiresAt - now).atLeastZero
         }
     }
@@ -81,7 +81,7 @@ struct CredentialIssuer: Sendable {
     }
 
     /// Returns nil for a value that was never issued or has been dropped from the history.
-    func standing(of value: String, at now: Instant) -> CredentialStanding? {
+    func standing(of value: String, at now: Instant) -> IssuedCredentialState? {
         guard let series = seriesByValue[value] else { return nil }
         let history = issued[series, default: []]
         guard let index = history.lastIndex(where: { $0.value == value }) else { return nil }
@@ -89,7 +89,7 @@ struct CredentialIssuer: Sendable {
         let credential = history[index]
         let newer = history.count - 1 - index
         let diedEarly = credential.isRevoked || newer > 1
-        return CredentialStanding(
+        return IssuedCredentialState(
             owner: series.owner,
             type: series.type,
             remaining: diedEarly ? .zero : (credential.usableUntil - now).atLeastZero,

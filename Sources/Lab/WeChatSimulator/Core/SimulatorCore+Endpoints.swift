@@ -140,8 +140,8 @@ extension SimulatorCore {
         at now: Instant
     ) throws(SimulatedError) -> OrderedJSON {
         let current = issuer.newest(type, of: app)
-        let lifeLeft = current?.lifeLeft(at: now) ?? .zero
-        let age = issuer.lifetime - lifeLeft
+        let remainingLifetime = current?.remainingLifetime(at: now) ?? .zero
+        let age = issuer.lifetime - remainingLifetime
 
         // A forced refresh that follows another too closely counts as an ordinary call.
         let wasJustForced = current?.wasForced == true && age < issuer.minForceInterval
@@ -149,7 +149,7 @@ extension SimulatorCore {
         try spendQuotas(for: type, of: app, isForced: isForced, at: now)
 
         let renewalWindow = type == .wecom ? Duration.seconds(1) : issuer.renewalWindow
-        let needsNewToken = type == .classic || isForced || lifeLeft <= renewalWindow
+        let needsNewToken = type == .classic || isForced || remainingLifetime <= renewalWindow
         let token: CredentialIssuer.Issued
         if let current, !needsNewToken {
             token = current
@@ -160,8 +160,8 @@ extension SimulatorCore {
         }
 
         call.credential = token.value
-        call.isNeedless = call.isRotating && lifeLeft > issuer.lifetime * 2 / 3
-        return ["access_token": token.value, "expires_in": token.lifeLeft(at: now).wholeSeconds]
+        call.isNeedless = call.isRotating && remainingLifetime > issuer.lifetime * 2 / 3
+        return ["access_token": token.value, "expires_in": token.remainingLifetime(at: now).wholeSeconds]
     }
 
     private mutating func spendQuotas(

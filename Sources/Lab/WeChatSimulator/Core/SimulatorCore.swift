@@ -60,7 +60,7 @@ struct SimulatorCore: Sendable {
             do {
                 reply = try respond(to: request, call: &call, at: now)
             } catch {
-                call.result = .refused
+                call.result = .rejected
                 call.errcode = error.rawValue
                 reply = errorReply(errcode: error.rawValue, to: call, at: now)
             }
@@ -70,7 +70,7 @@ struct SimulatorCore: Sendable {
             reply = errorReply(errcode: errcode, message: message, to: call, at: now)
             // If the call took effect anyway, the log shows that effect rather than what the caller was told.
             if call.result == nil {
-                call.result = .refused
+                call.result = .rejected
                 call.errcode = errcode
             }
         }

@@ -53,7 +53,7 @@ struct SimulatedResponse {
         case .drip(let interval):
             pieces = pieces.flatMap(\.readableBytesView).map { ByteBuffer(integer: $0) }
             pauseBeforeEachPiece = interval
-        case nil, .delay, .error, .hang, .lostAnswer, .resetBefore, .resetAfter:
+        case nil, .delay, .error, .hang, .lostResponse, .resetBefore, .resetAfter:
             break
         }
     }

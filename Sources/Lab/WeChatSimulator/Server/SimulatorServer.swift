@@ -135,7 +135,7 @@ package final class SimulatorServer: Sendable {
     }
 
     /// Returns the state of a token or ticket, or nil unless it is among the app's last 32 of its type.
-    package func standing(of credential: String) -> CredentialStanding? {
+    package func standing(of credential: String) -> IssuedCredentialState? {
         core.withLock { $0.issuer.standing(of: credential, at: now) }
     }
 
@@ -219,7 +219,7 @@ package final class SimulatorServer: Sendable {
 
         let fault = call.fault?.kind
         switch fault {
-        case .hang, .lostAnswer:
+        case .hang, .lostResponse:
             try await waitUntilClosed(channel)
         case .resetBefore, .resetAfter:
             finish(call.sequence, as: .reset)
@@ -260,8 +260,8 @@ package final class SimulatorServer: Sendable {
     private func control(_ request: SimulatedRequest) -> SimulatedResponse {
         core.withLock { core in
             do throws(ControlError) {
-                let answer = try core.control(request, at: now)
-                return SimulatedResponse(.json(answer))
+                let json = try core.control(request, at: now)
+                return SimulatedResponse(.json(json))
             } catch {
                 let details: OrderedJSON = ["message": error.message]
                 return SimulatedResponse(.json(["error": details]), status: error.httpStatus)

@@ -53,7 +53,7 @@ struct DemoCommand: AsyncParsableCommand {
             for node in cluster.nodes {
                 try writeProcessID(of: node, in: cluster.sandbox)
             }
-            try await DemoPast.record(in: cluster)
+            try await DemoHistory.record(in: cluster)
             let players = try await traffic.setStage(in: cluster)
             show(try DemoGreeting(cluster: cluster, bot: bot, lifetime: lifetime))
 
@@ -92,7 +92,7 @@ struct DemoCommand: AsyncParsableCommand {
         plan.clients = clients
         plan.latency = .milliseconds(40)
         plan.balancers = [.haproxy]
-        plan.isPatient = false
+        plan.hasLongTimeouts = false
         plan.lifetime = tokenLifetime
         plan.overlap = min(tokenLifetime / 4, plan.overlap)
         plan.firstPort = port == 0 ? nil : UInt16(port)

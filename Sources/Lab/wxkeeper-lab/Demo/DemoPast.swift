@@ -10,7 +10,7 @@ import Storage
 /// Fabricates the last 24 hours of traffic, so that the demo's chart and usage are not empty at the start.
 ///
 /// None of these requests is sent. They are recorded in the demo's Redis with the same code that a node uses.
-struct DemoPast {
+struct DemoHistory {
     private static let millisecondsPerMinute = 60_000
     private static let minutes = 24 * 60
     /// The campaign sent this many messages in each of the last `campaignMinutes`, and none before that.
@@ -39,7 +39,7 @@ struct DemoPast {
             logsCalls: false,
             logger: logger
         )
-        DemoPast(recorder: traffic.recorder).noteDay(endingAt: .now)
+        DemoHistory(recorder: traffic.recorder).noteDay(endingAt: .now)
 
         // When it is canceled, `run` flushes what has been recorded and returns.
         await withDiscardingTaskGroup { group in

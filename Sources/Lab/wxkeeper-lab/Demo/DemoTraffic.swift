@@ -11,7 +11,7 @@ struct DemoTraffic: Sendable {
         let key: String
     }
 
-    /// The campaign's remaining quota when the demo starts (its earlier calls are in `DemoPast`).
+    /// The campaign's remaining quota when the demo starts (its earlier calls are in `DemoHistory`).
     static let quotaLeft = 5
 
     /// The players whose clients must be in the nodes' configuration files.

@@ -12,12 +12,12 @@ package final class HostNames: Sendable {
         /// A name server said that the host has no address.
         case unknown
         /// No name server has replied to this lookup or to an earlier one.
-        case noAnswer
+        case noResponse
 
         package var reason: String {
             switch self {
             case .unknown: "unknown host name"
-            case .noAnswer: "no response from DNS"
+            case .noResponse: "no response from DNS"
             }
         }
     }
@@ -31,7 +31,7 @@ package final class HostNames: Sendable {
     private typealias Waiter = AsyncStream<Never>.Continuation
 
     private struct Entry {
-        var lastAnswer: Answer = .failure(.noAnswer)
+        var lastAnswer: Answer = .failure(.noResponse)
         /// When the running lookup began, or nil if none is running.
         var lookupStart: ContinuousClock.Instant?
         var waiters: [Waiter] = []
@@ -74,7 +74,7 @@ package final class HostNames: Sendable {
         for await _ in signal {}
 
         let answer = entries.withLock { $0[host]?.lastAnswer }
-        guard let answer else { throw .noAnswer }
+        guard let answer else { throw .noResponse }
         return try answer.get()
     }
 
@@ -103,14 +103,14 @@ package final class HostNames: Sendable {
             self.finishLookup(of: host, with: self.resolve(host))
         }
         if !isStarted {
-            finishLookup(of: host, with: .failure(.noAnswer))
+            finishLookup(of: host, with: .failure(.noResponse))
         }
     }
 
     private func finishLookup(of host: String, with answer: Answer) {
         let waiters = entries.withLock { entries in
             let entry = entries[host] ?? Entry()
-            let hasServerReplied = answer != .failure(.noAnswer)
+            let hasServerReplied = answer != .failure(.noResponse)
             entries[host] = Entry(lastAnswer: hasServerReplied ? answer : entry.lastAnswer)
             return entry.waiters
         }
@@ -134,7 +134,7 @@ extension HostNames {
         let status = unsafe getaddrinfo(host, nil, &hints, &list)
         guard status == 0 else {
             let isDenied = status == EAI_NONAME || status == noDataStatus
-            return .failure(isDenied ? .unknown : .noAnswer)
+            return .failure(isDenied ? .unknown : .noResponse)
         }
         defer { unsafe freeaddrinfo(list) }
 

@@ -58,7 +58,7 @@ final class RedisChannelHandler: ChannelInboundHandler {
 
         let replyTime = TimeAmount(max(timeLeft, Self.minReplyTime))
         let watchdog = context.eventLoop.assumeIsolated().scheduleTask(in: replyTime) {
-            self.close(because: .noAnswer)
+            self.close(because: .noResponse)
         }
         let promise = context.eventLoop.makePromise(of: Outcome.self)
         requests.append(Request(commandCount: commands.count, deadline: deadline, watchdog: watchdog, promise: promise))

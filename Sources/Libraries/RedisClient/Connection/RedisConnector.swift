@@ -135,16 +135,16 @@ private struct KnownAddresses: Resolver, Sendable {
     }
 
     func initiateAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> {
-        answer(for: .inet)
+        resolve(for: .inet)
     }
 
     func initiateAAAAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> {
-        answer(for: .inet6)
+        resolve(for: .inet6)
     }
 
     func cancelQueries() {}
 
-    private func answer(for family: NIOBSDSocket.ProtocolFamily) -> EventLoopFuture<[SocketAddress]> {
+    private func resolve(for family: NIOBSDSocket.ProtocolFamily) -> EventLoopFuture<[SocketAddress]> {
         RedisActor.thread.loop.makeSucceededFuture(addresses.filter { $0.protocol == family })
     }
 }
@@ -163,7 +163,7 @@ extension RedisError {
         case let error as IOError where error.errnoCode == ECONNREFUSED:
             self = .connectionRefused
         case ChannelError.connectTimeout:
-            self = .noAnswer
+            self = .noResponse
         default:
             self = .system("\(error)")
         }

@@ -71,7 +71,7 @@ import Threads
         let attempt = attempt ?? startAttempt()
         guard let outcome = await attempt.value(before: deadline) else {
             // The attempt continues. If the previous one failed, its error is more useful than a timeout.
-            throw lastFailure?.error ?? .noAnswer
+            throw lastFailure?.error ?? .noResponse
         }
         return try outcome.get()
     }

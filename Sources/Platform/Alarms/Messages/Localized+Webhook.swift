@@ -17,7 +17,7 @@ extension Localized {
         )
     }
 
-    package static func alarmLasting(_ alarm: Message, apps: Localized?) -> Localized {
+    package static func alarmOngoing(_ alarm: Message, apps: Localized?) -> Localized {
         Localized(
             en: "[ONGOING] \(optional: apps, suffix: ": ")\(alarm)",
             zh: "【仍未恢复】\(optional: apps, suffix: " ")\(alarm)"

@@ -2,13 +2,13 @@ import KeeperCore
 
 /// Decides which alarms go to the webhook, and when.
 ///
-/// An alarm is sent once it has lasted for `patience`, again at its reminder interval, and a last time when it clears.
-struct AlarmBook {
+/// An alarm is sent once it has lasted for `debounceInterval`, again at its reminder interval, and a last time when it clears.
+struct AlarmTracker {
     /// How long an alarm must be present before it is raised, or absent before it is cleared.
     ///
     /// A takeover or a Redis restart finishes within this time.
-    static let patience = Duration.seconds(60)
-    /// A shorter gap does not restart `patience`, or a Redis that fails every other command would never be reported.
+    static let debounceInterval = Duration.seconds(60)
+    /// A shorter gap does not restart `debounceInterval`, or a Redis that fails every other command would never be reported.
     private static let maxGap = Duration.seconds(15)
 
     /// The state of one subject's alarm.
@@ -47,10 +47,10 @@ struct AlarmBook {
 
         let hidden = (alarms + unowned).flatMap(\.hiddenSubjects)
         let muted = Set(hidden + unowned.map(\.subject))
-        let audible = entries.filter { !muted.contains($0.key) }.values
+        let unmuted = entries.filter { !muted.contains($0.key) }.values
 
         var dueAlarms: [AlarmReport.State: [Alarm]] = [:]
-        for entry in audible.sorted(by: { $0.position < $1.position }) {
+        for entry in unmuted.sorted(by: { $0.position < $1.position }) {
             if let state = dueState(of: entry, at: now) {
                 dueAlarms[state, default: []].append(entry.alarm)
             }
@@ -106,7 +106,7 @@ struct AlarmBook {
     private func dueState(of entry: Entry, at now: Instant) -> AlarmReport.State? {
         let isGone = entry.lastSeen < now
         if isGone {
-            return now - entry.lastSeen >= Self.patience ? .cleared : nil
+            return now - entry.lastSeen >= Self.debounceInterval ? .cleared : nil
         }
 
         let needsAnotherRemedy = entry.alarm.remedy != nil && entry.alarm.remedy != entry.lastDelivery?.remedy
@@ -114,7 +114,7 @@ struct AlarmBook {
             return now - delivery.sentAt >= entry.alarm.reminderInterval ? .ongoing : nil
         }
 
-        let hasLasted = now - entry.firstSeen >= Self.patience
+        let hasLasted = now - entry.firstSeen >= Self.debounceInterval
         return entry.alarm.isUrgent || hasLasted ? .raised : nil
     }
 }

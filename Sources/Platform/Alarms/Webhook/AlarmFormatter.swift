@@ -135,7 +135,7 @@ struct AlarmFormatter {
 
         return switch report.state {
         case .raised: .alarmRaised(message, apps: appList)
-        case .ongoing: .alarmLasting(message, apps: appList)
+        case .ongoing: .alarmOngoing(message, apps: appList)
         case .cleared: .alarmCleared(message, apps: appList)
         }
     }

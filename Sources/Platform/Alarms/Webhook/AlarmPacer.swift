@@ -20,7 +20,7 @@ struct AlarmPacer {
         let until: Instant
 
         /// If the topic stays quiet until this time, its pause resets to the minimum.
-        var resetsAt: Instant { until + pause + AlarmBook.patience }
+        var resetsAt: Instant { until + pause + AlarmTracker.debounceInterval }
     }
 
     /// Chat robots accept twenty messages a minute.

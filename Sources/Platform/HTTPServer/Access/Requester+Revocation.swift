@@ -59,10 +59,10 @@ private struct ConfirmedBody: AsyncSequence, Sendable {
 
 extension Client {
     fileprivate func hasAllPermissions(of other: Client) -> Bool {
-        let hasAllRights = other.permissions.allSatisfy(can)
+        let keepsAllPermissions = other.permissions.allSatisfy(can)
         let hasAllApps = other.apps?.allSatisfy(mayUse) ?? (apps == nil)
         // An empty list allows all paths.
         let hasAllPaths = other.calls.isEmpty ? calls.isEmpty : other.calls.allSatisfy(calls.contains)
-        return hasAllRights && hasAllApps && hasAllPaths
+        return keepsAllPermissions && hasAllApps && hasAllPaths
     }
 }

@@ -88,9 +88,9 @@ struct CheckedHead {
         }
 
         guard byteCount <= Self.maxHeaderBytes else { throw APIError(.requestHeaderFieldsTooLarge, .headTooLarge) }
-        guard authorizationCount <= 1 else { throw APIError(.badRequest, .notOnce(name: "Authorization")) }
+        guard authorizationCount <= 1 else { throw APIError(.badRequest, .wrongParameterCount(name: "Authorization")) }
         let mayLackHost = head.version == .http1_0 && hostCount == 0
-        guard hostCount == 1 || mayLackHost else { throw APIError(.badRequest, .notOnce(name: "Host")) }
+        guard hostCount == 1 || mayLackHost else { throw APIError(.badRequest, .wrongParameterCount(name: "Host")) }
         if needsCleaning {
             head.headers = HTTPHeaders(head.headers.compactMap(Self.cleaned))
         }

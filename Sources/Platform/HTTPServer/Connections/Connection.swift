@@ -20,7 +20,7 @@ package final class Connection: Sendable {
         package var lastUse: NIODeadline
     }
 
-    private enum Standing {
+    private enum EvictionState {
         case evictable
         case keptOpen(holding: Slots.Slot?)
         case evicted
@@ -30,7 +30,7 @@ package final class Connection: Sendable {
     /// The socket's remote address, which may be a proxy's (see `Requester.address` for the caller behind it).
     package let peerAddress: IPAddress
     private let currentUsage: Mutex<Usage>
-    private let standing = Mutex(Standing.evictable)
+    private let evictionState = Mutex(EvictionState.evictable)
     private let isInputClosed = Atomic(false)
 
     package init(_ channel: any Channel) {
@@ -45,8 +45,8 @@ package final class Connection: Sendable {
     package var hasHungUp: Bool { isInputClosed.load(ordering: .relaxed) || !channel.isActive }
 
     package var isKeptOpen: Bool {
-        standing.withLock { standing in
-            guard case .keptOpen = standing else { return false }
+        evictionState.withLock { evictionState in
+            guard case .keptOpen = evictionState else { return false }
             return true
         }
     }
@@ -58,28 +58,28 @@ package final class Connection: Sendable {
     /// against the limit.
     /// - Throws: 429 with errcode -1 if the connection is already being evicted.
     package func keepOpen(holding slot: Slots.Slot?) throws(APIError) {
-        try standing.withLock { standing throws(APIError) in
-            if case .evicted = standing {
+        try evictionState.withLock { evictionState throws(APIError) in
+            if case .evicted = evictionState {
                 throw APIError(.tooManyRequests, .connectionClosing, errcode: -1)
             }
-            standing = .keptOpen(holding: slot)
+            evictionState = .keptOpen(holding: slot)
         }
     }
 
     /// Undoes `keepOpen`.
     package func endExchange() {
-        standing.withLock { standing in
-            if case .keptOpen = standing {
-                standing = .evictable
+        evictionState.withLock { evictionState in
+            if case .keptOpen = evictionState {
+                evictionState = .evictable
             }
         }
     }
 
     /// Returns whether the connection may be evicted, and if so makes later calls to `keepOpen` fail.
     package func markForEviction() -> Bool {
-        standing.withLock { standing in
-            if case .keptOpen = standing { return false }
-            standing = .evicted
+        evictionState.withLock { evictionState in
+            if case .keptOpen = evictionState { return false }
+            evictionState = .evicted
             return true
         }
     }

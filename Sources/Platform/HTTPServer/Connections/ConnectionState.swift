@@ -183,7 +183,7 @@ struct ConnectionState {
     }
 
     /// Prepares to send our own error response to a request that violates HTTP.
-    mutating func refuseRequest() {
+    mutating func rejectRequest() {
         exchange.abandonBody()
         ignoreRemainingInput()
         phase = .responding

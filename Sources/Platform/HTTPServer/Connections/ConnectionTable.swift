@@ -52,7 +52,7 @@ final class ConnectionTable: Sendable {
     private func makeRoom(in connections: inout [ObjectIdentifier: Connection]) -> [Connection] {
         let goal = limit * 15 / 16
         var evicted: [Connection] = []
-        for connection in Self.byEntitlement(Array(connections.values)).reversed() {
+        for connection in Self.byPriority(Array(connections.values)).reversed() {
             guard connections.count > goal else { break }
             guard connection.markForEviction() else { continue }
             connections[ObjectIdentifier(connection.channel)] = nil
@@ -62,18 +62,18 @@ final class ConnectionTable: Sendable {
     }
 
     /// Sorts connections so that the first one to evict comes last.
-    private static func byEntitlement(_ connections: [Connection]) -> [Connection] {
+    private static func byPriority(_ connections: [Connection]) -> [Connection] {
         let candidates = connections.map { Candidate(connection: $0, usage: $0.usage) }
         var ofClients: [String: [Candidate]] = [:]
-        var ofStrangers: [IPAddress: [Candidate]] = [:]
+        var unauthenticatedByAddress: [IPAddress: [Candidate]] = [:]
         for candidate in candidates.sorted(by: { $0.usage.lastUse > $1.usage.lastUse }) {
             if let client = candidate.usage.client {
                 ofClients[client, default: []].append(candidate)
             } else {
-                ofStrangers[candidate.connection.peerAddress, default: []].append(candidate)
+                unauthenticatedByAddress[candidate.connection.peerAddress, default: []].append(candidate)
             }
         }
-        let strangers = takingTurns(Array(ofStrangers.values))
+        let strangers = takingTurns(Array(unauthenticatedByAddress.values))
         return takingTurns(Array(ofClients.values) + [strangers]).map(\.connection)
     }
 

@@ -80,7 +80,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         do {
             return try state.receive(bytes, at: loop.now)
         } catch {
-            refuse(error)
+            reject(error)
             return .unwanted
         }
     }
@@ -101,7 +101,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
                 state.ignoreRemainingInput()
             }
         } catch {
-            refuse(error)
+            reject(error)
         }
     }
 
@@ -199,10 +199,10 @@ final class ExchangeHandler: ChannelDuplexHandler {
     }
 
     /// Sends an error response to a request that violates HTTP, and ignores all input after it.
-    private func refuse(_ failure: APIError) {
+    private func reject(_ failure: APIError) {
         guard let context else { return }
         guard !state.hasResponded else { return close() }
-        state.refuseRequest()
+        state.rejectRequest()
         JSONResponse(failure, in: .english).write { part in
             write(context: context, data: wrapOutboundOut(part), promise: nil)
         }
@@ -285,7 +285,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         switch error {
         case let error as HTTPParserError where state.isReading:
-            refuse(APIError(error))
+            reject(APIError(error))
         case is HTTPParserError:
             state.ignoreRemainingInput()
         case NIOSSLError.uncleanShutdown:

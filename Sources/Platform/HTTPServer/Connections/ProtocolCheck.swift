@@ -22,8 +22,8 @@ final class ProtocolCheck: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        if !hasChecked, let mistake = mistake(in: unwrapInboundIn(data).readableBytesView, context) {
-            log.warn(mistake)
+        if !hasChecked, let mismatch = mismatch(in: unwrapInboundIn(data).readableBytesView, context) {
+            log.warn(mismatch)
             context.close(promise: nil)
             return
         }
@@ -31,7 +31,7 @@ final class ProtocolCheck: ChannelInboundHandler {
         context.fireChannelRead(data)
     }
 
-    private func mistake(in bytes: ByteBufferView, _ context: ChannelHandlerContext) -> Message? {
+    private func mismatch(in bytes: ByteBufferView, _ context: ChannelHandlerContext) -> Message? {
         if Self.proxySignatures.contains(where: { bytes.starts(with: $0.utf8) }) {
             return .proxyProtocol(address: peer(context))
         }

@@ -35,11 +35,11 @@ final class ReadHandler: ChannelInboundHandler {
         case .end:
             guard let read = pending else { return forward(.end(nil), context) }
             pending = nil
-            answer(read, context)
+            handle(read, context)
         }
     }
 
-    private func answer(_ read: ReadResponder.PendingRead, _ context: ChannelHandlerContext) {
+    private func handle(_ read: ReadResponder.PendingRead, _ context: ChannelHandlerContext) {
         if let response = reads?.respond(to: read, on: connection) {
             response.write { context.write(wrapOutboundOut($0), promise: nil) }
             context.flush()

@@ -30,14 +30,14 @@ struct ServerPort: Sendable {
         let limits = settings.limits
         // The `ConnectionTable` enforces the limit by evicting other connections when a new one arrives. Closing them
         // takes a moment, so the listener pauses if it gets too far ahead.
-        let brake = MaximumAvailableConnections(limits.count + Self.connectionSlack, logger: logger)
+        let acceptLimit = MaximumAvailableConnections(limits.count + Self.connectionSlack, logger: logger)
         let application = Application(
             responder: root,
             server: HTTPServerBuilder(makeChannel),
             configuration: ApplicationConfiguration(
                 address: .hostname(address.host, port: address.port),
                 backlog: 4096,
-                availableConnectionsDelegate: brake
+                availableConnectionsDelegate: acceptLimit
             ),
             onServerRunning: { listener in
                 // Accepted connections inherit this option. The one after it applies only to the listener.

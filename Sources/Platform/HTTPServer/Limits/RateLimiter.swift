@@ -41,7 +41,7 @@ package final class RateLimiter: Sendable {
 
     package enum Decision: Equatable, Sendable {
         case admitted
-        case refused(retryAfter: Duration)
+        case rejected(retryAfter: Duration)
     }
 
     private struct Account: Hashable {
@@ -56,7 +56,7 @@ package final class RateLimiter: Sendable {
     /// Counts a request, or throws 429 with the time to wait if the client is over its limit.
     package func admit(_ client: Client, _ kind: Kind) throws(APIError) {
         guard let rate = kind.rate(in: client.limits) else { return }
-        guard case .refused(let wait) = tryToAdmit(client, kind) else { return }
+        guard case .rejected(let wait) = tryToAdmit(client, kind) else { return }
         let message = Message.rateLimited(client: client.id, limit: "limits.\(kind.rawValue): \(rate)/s")
         throw APIError(.tooManyRequests, message, client: client.id, retryAfter: wait)
     }
@@ -69,7 +69,7 @@ package final class RateLimiter: Sendable {
         return debtFreeAt.withLock { debtFreeAt in
             let end = max(debtFreeAt[account, default: now], now) + interval
             let excess = end - now - kind.burst
-            guard excess <= .zero else { return .refused(retryAfter: excess) }
+            guard excess <= .zero else { return .rejected(retryAfter: excess) }
             debtFreeAt[account] = end
             return .admitted
         }

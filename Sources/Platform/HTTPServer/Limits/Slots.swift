@@ -17,14 +17,14 @@ package final class Slots: Sendable {
         }
     }
 
-    private struct Taken {
+    private struct Usage {
         var count = 0
         var byHolder: [String: Int] = [:]
     }
 
     package let total: Int
     private let perHolder: Int
-    private let taken = Mutex(Taken())
+    private let taken = Mutex(Usage())
 
     package init(total: Int, perHolder: Int) {
         self.total = total

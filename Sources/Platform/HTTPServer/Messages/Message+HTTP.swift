@@ -67,7 +67,7 @@ extension Message {
         )
     }
 
-    package static func notOnce(name: String) -> Message {
+    package static func wrongParameterCount(name: String) -> Message {
         Message(
             code: "parameter-count",
             severity: .info,

@@ -6,12 +6,12 @@ import Synchronization
 
 /// Logs events that callers can trigger, with throttling so that a flood of rejections cannot fill the disk.
 package final class RequestLog: Sendable {
-    private static let refusingStatuses: [HTTPResponse.Status] = [.unauthorized, .forbidden, .tooManyRequests]
+    private static let rejectionStatuses: [HTTPResponse.Status] = [.unauthorized, .forbidden, .tooManyRequests]
 
     private let logger: Logger
     private let throttled: ThrottledLogger
     /// The counts start at zero, or Prometheus's `increase` would miss the first rejection.
-    private let counts = Mutex(Dictionary(uniqueKeysWithValues: refusingStatuses.map { ($0.code, 0) }))
+    private let counts = Mutex(Dictionary(uniqueKeysWithValues: rejectionStatuses.map { ($0.code, 0) }))
 
     package init(_ logger: Logger) {
         self.logger = logger
@@ -25,7 +25,7 @@ package final class RequestLog: Sendable {
     ///
     /// If `isThrottled` is false, the calling code must limit the rate itself.
     package func note(_ failure: APIError, from address: IPAddress, isThrottled: Bool = true) {
-        guard Self.refusingStatuses.contains(failure.status) else { return }
+        guard Self.rejectionStatuses.contains(failure.status) else { return }
         counts.withLock { $0[failure.status.code, default: 0] += 1 }
         guard !failure.isRoutine else { return }
 

@@ -100,7 +100,7 @@ package struct RequestParameters: Sendable {
                 throw APIError(.badRequest, .unknownParameter(name: name, suggestion: suggestion, known: known))
             }
             if pairs[..<index].contains(where: { $0.name == pair.name }) {
-                throw APIError(.badRequest, .notOnce(name: pair.name))
+                throw APIError(.badRequest, .wrongParameterCount(name: pair.name))
             }
         }
     }

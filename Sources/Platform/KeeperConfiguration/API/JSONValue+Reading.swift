@@ -93,14 +93,14 @@ extension JSONValue {
     package func app(id: AppID) -> App? {
         let section = section(named: id.rawValue, in: "appid")
         let app = App(section, takesVariables: false, hasRedis: true)
-        return section.reader.mistakes.isEmpty ? app : nil
+        return section.reader.errors.isEmpty ? app : nil
     }
 
     /// Builds the client that these settings describe, without any keys.
     package func client(id: String) -> Client? {
         let section = section(named: id, in: "id")
         let client = Client(section) { _ in true }
-        return section.reader.mistakes.isEmpty ? client : nil
+        return section.reader.errors.isEmpty ? client : nil
     }
 
     /// Presents the settings as an item in the configuration file, with `name` stored under `key`.

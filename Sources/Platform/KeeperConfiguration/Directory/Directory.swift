@@ -37,12 +37,12 @@ package final class Directory: Sendable {
     private let clientsByID: [String: Client]
     private let appIndicesByID: [String: Int]
     private let appIndicesByCorporation: [String: [Int]]
-    private let networksByRight: [Client.Permission: Set<Network>]
+    private let networksByPermission: [Client.Permission: Set<Network>]
 
     package init(_ configuration: Configuration) {
         var holdersByDigest: [[UInt8]: KeyHolder] = [:]
         var clientsByID: [String: Client] = [:]
-        var networksByRight: [Client.Permission: Set<Network>] = [:]
+        var networksByPermission: [Client.Permission: Set<Network>] = [:]
         for client in configuration.clients {
             clientsByID[client.id] = client
             for key in client.keys {
@@ -52,7 +52,7 @@ package final class Directory: Sendable {
             if client.keys.allSatisfy(\.hasExpired) { continue }
             let networks = client.networks.isEmpty ? Network.allPrivate : client.networks
             for permission in client.permissions {
-                networksByRight[permission, default: []].formUnion(networks)
+                networksByPermission[permission, default: []].formUnion(networks)
             }
         }
 
@@ -69,7 +69,7 @@ package final class Directory: Sendable {
         subscribers = configuration.apps.flatMap { $0.callback?.subscribers ?? [] }
         self.holdersByDigest = holdersByDigest
         self.clientsByID = clientsByID
-        self.networksByRight = networksByRight
+        self.networksByPermission = networksByPermission
         self.appIndicesByID = appIndicesByID
         self.appIndicesByCorporation = appIndicesByCorporation
     }
@@ -146,7 +146,7 @@ package final class Directory: Sendable {
     /// Whether a client with this permission has the address in its `from`, or has no `from` and the address is
     /// private.
     package func hasClient(at address: IPAddress, with permission: Client.Permission) -> Bool {
-        networksByRight[permission, default: []].contains { $0.contains(address) }
+        networksByPermission[permission, default: []].contains { $0.contains(address) }
     }
 }
 

@@ -291,7 +291,7 @@ extension Allowed {
 
     package static let listedAppid = Allowed(en: "an appid that is listed under apps", zh: "apps 里已有的 appid")
 
-    package static let keptAppid = Allowed(en: "an appid that wxkeeper app list shows", zh: "已添加的 appid")
+    package static let configuredAppid = Allowed(en: "an appid that wxkeeper app list shows", zh: "已添加的 appid")
 
     package static let pathPrefix = Allowed(
         en: "a path prefix without *, such as /cgi-bin/message/",

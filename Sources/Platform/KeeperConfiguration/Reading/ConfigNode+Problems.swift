@@ -9,7 +9,7 @@ extension ConfigNode {
 
         // The value is missing, and a variable could supply it.
         if reader.file == nil {
-            reader.mistakes.append(Problem(.missingVariable, source: variableName))
+            reader.errors.append(Problem(.missingVariable, source: variableName))
         } else {
             reject(.mismatch(found: found, allowed: allowed.orVariable(variableName)))
         }
@@ -17,7 +17,7 @@ extension ConfigNode {
 
     /// Records an error at this key path.
     func reject(_ explanation: ProblemText) {
-        reader.mistakes.append(Problem(explanation, source: source, line: line, keyPath: keyPath))
+        reader.errors.append(Problem(explanation, source: source, line: line, keyPath: keyPath))
     }
 
     func warn(_ explanation: ProblemText) {

@@ -70,8 +70,8 @@ extension ConfigNode {
         }
     }
 
-    private func rejectIdentity(_ mistake: TLSIdentity.Mistake) {
-        switch mistake {
+    private func rejectIdentity(_ error: TLSIdentity.ValidationError) {
+        switch error {
         case .keyOfAnotherCertificate:
             key("key").reject(found: .keyOfAnotherCertificate, allowed: .keyOfFirstCertificate)
         case .weakCertificate:

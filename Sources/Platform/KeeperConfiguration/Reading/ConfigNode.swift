@@ -123,8 +123,8 @@ struct ConfigNode {
             return items.enumerated().map { index, yaml in item(at: index, yaml) }
         }
 
-        let isMistake = mayBeEmpty ? isGiven : isPresent
-        if isMistake {
+        let isError = mayBeEmpty ? isGiven : isPresent
+        if isError {
             reject(allowed: .list(count: allowedCount))
         }
         return []

@@ -28,7 +28,7 @@ final class Reader {
     /// The networks that subscriber URLs must point to, or nil for no restriction.
     var subscriberNetworks: [Network]?
 
-    var mistakes: [Problem] = []
+    var errors: [Problem] = []
     var warnings: [Problem] = []
     /// Whether the file is world-readable and no warning has been issued for that yet.
     var owesPublicFileWarning = false
@@ -77,7 +77,7 @@ final class Reader {
             let document = try YAMLParser(bytes).document(until: sections)
             return ConfigNode(reader: self, source: file, yaml: document, line: 1)
         } catch {
-            mistakes.append(
+            errors.append(
                 Problem(.mismatch(found: error.found, allowed: error.allowed), source: file, line: error.line)
             )
             throw makeError()
@@ -86,7 +86,7 @@ final class Reader {
 
     /// Throws if any value was rejected.
     func finish() throws(ConfigurationError) {
-        guard mistakes.isEmpty else { throw makeError() }
+        guard errors.isEmpty else { throw makeError() }
     }
 
     /// Collects the errors without duplicates: first those in the file, by line, and then those in variables.
@@ -97,9 +97,9 @@ final class Reader {
 
         // A section of the wrong type is rejected again for each key that is read from it.
         var seen: Set<Problem> = []
-        for mistake in mistakes where !explainedLines.contains(mistake.line) {
-            if seen.insert(mistake).inserted {
-                problems.append(mistake)
+        for error in errors where !explainedLines.contains(error.line) {
+            if seen.insert(error).inserted {
+                problems.append(error)
             }
         }
 

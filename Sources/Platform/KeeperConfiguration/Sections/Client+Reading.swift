@@ -3,7 +3,7 @@ import KeeperCore
 
 extension Client {
     package static let maxCount = 10_000
-    private static let defaultRights: Set<Permission> = [.read, .refresh]
+    private static let defaultPermissions: Set<Permission> = [.read, .refresh]
 
     /// Reads `clients`.
     ///
@@ -84,7 +84,7 @@ extension Client {
             _ = value.notBlank.text(.appidsOrAll) { $0 == "all" }
             return nil
         }
-        let allowed: Allowed = value.reader.isFromAPI ? .keptAppid : .listedAppid
+        let allowed: Allowed = value.reader.isFromAPI ? .configuredAppid : .listedAppid
         let appids = value.list(maxCount: App.maxCount).compactMap { item in
             // Swift considers some non-ASCII characters equal to ASCII ones, such as the Kelvin sign and K.
             item.text(allowed) { $0.isName() && isKnown(AppID($0)) }
@@ -94,7 +94,7 @@ extension Client {
 
     private static func permissions(_ value: ConfigNode) -> Set<Permission> {
         let items = value.list(mayBeEmpty: false)
-        if items.isEmpty { return defaultRights }
+        if items.isEmpty { return defaultPermissions }
         return Set(items.compactMap { $0.choice(of: Permission.allCases) })
     }
 

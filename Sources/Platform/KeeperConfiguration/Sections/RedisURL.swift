@@ -3,7 +3,7 @@ import Basics
 /// The parts of `redis://[user:password@]host[:port][/db]` or `redis+sentinel://[user:password@]hosts/MASTER[/db]`.
 struct RedisURL {
     /// A parse error, which quotes nothing because a stray character can shift the password into any part of the URL.
-    struct Mistake: Error {
+    struct ParseError: Error {
         var found: Found
         var allowed: Allowed = .redisURL
     }
@@ -21,7 +21,7 @@ struct RedisURL {
     private(set) var password: Secret?
     private(set) var database = 0
 
-    init(_ text: String) throws(Mistake) {
+    init(_ text: String) throws(ParseError) {
         let url = try Self.parts(of: text)
         let hasSentinels = url.scheme.hasSuffix("+sentinel")
         isTLS = url.scheme.hasPrefix("rediss")
@@ -33,32 +33,32 @@ struct RedisURL {
 
         var path = url.path.split(separator: "/").map(String.init)
         if hasSentinels {
-            guard let name = path.first, name.isName() else { throw Mistake(found: .noMasterName) }
+            guard let name = path.first, name.isName() else { throw ParseError(found: .noMasterName) }
             master = path.removeFirst()
         }
         database = try Self.database(path: path, query: url.query ?? "")
     }
 
-    private static func parts(of text: String) throws(Mistake) -> URLParts {
+    private static func parts(of text: String) throws(ParseError) -> URLParts {
         // Other programs accept these forms, so report them as unsupported rather than malformed.
         let scheme = text.prefix { $0 != ":" }
         let hasSocketScheme = scheme.hasSuffix("unix") || scheme.hasSuffix("socket")
         let isBarePath = text.hasPrefix("/") || text.contains(":///")
         if hasSocketScheme || isBarePath {
-            throw Mistake(found: .unixSocket)
+            throw ParseError(found: .unixSocket)
         }
         if scheme.hasSuffix("cluster") {
-            throw Mistake(found: .redisCluster)
+            throw ParseError(found: .redisCluster)
         }
 
         // Valkey's URL schemes are equivalent to those of Redis.
         let redisText = text.hasPrefix("valkey") ? "redis" + text.dropFirst("valkey".count) : text
         guard let url = URLParts(redisText), schemes.contains(url.scheme) else {
-            throw Mistake(found: .noRedisScheme)
+            throw ParseError(found: .noRedisScheme)
         }
 
         guard text.utf8.allSatisfy(\.isVisible), hasEncodedLogin(url) else {
-            throw Mistake(found: .unencodedCharacter, allowed: .percentEncoding)
+            throw ParseError(found: .unencodedCharacter, allowed: .percentEncoding)
         }
         return url
     }
@@ -74,22 +74,22 @@ struct RedisURL {
         return escapes.allSatisfy { [UInt8](hex: $0.prefix(2))?.count == 1 }
     }
 
-    private static func hosts(in list: String, areSentinels: Bool) throws(Mistake) -> [HostPort] {
+    private static func hosts(in list: String, areSentinels: Bool) throws(ParseError) -> [HostPort] {
         let defaultPort = areSentinels ? 26379 : 6379
         let names = list.split(separator: ",", omittingEmptySubsequences: false)
         let hosts = names.compactMap { HostPort($0, defaultPort: defaultPort) }
-        guard hosts.count == names.count else { throw Mistake(found: .badHostOrPort) }
+        guard hosts.count == names.count else { throw ParseError(found: .badHostOrPort) }
 
         let maxCount = areSentinels ? maxSentinels : 1
-        guard hosts.count <= maxCount else { throw Mistake(found: .tooManyHosts) }
+        guard hosts.count <= maxCount else { throw ParseError(found: .tooManyHosts) }
         return hosts
     }
 
     /// Reads `user:password` or `:password`, where a lone colon means no login.
-    private mutating func readLogin(_ login: String) throws(Mistake) {
+    private mutating func readLogin(_ login: String) throws(ParseError) {
         // Clients disagree on whether a single word is the user or the password.
         let parts = login.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-        guard parts.count == 2 else { throw Mistake(found: .loginWithoutColon, allowed: .redisLogin) }
+        guard parts.count == 2 else { throw ParseError(found: .loginWithoutColon, allowed: .redisLogin) }
 
         if !parts[0].isEmpty {
             user = parts[0].percentDecoded
@@ -100,14 +100,14 @@ struct RedisURL {
     }
 
     /// Reads the database number from either the path or `?db=`.
-    private static func database(path: [String], query: String) throws(Mistake) -> Int {
+    private static func database(path: [String], query: String) throws(ParseError) -> Int {
         let options = Form.fields(ArraySlice(query.utf8))
-        guard options.allSatisfy({ $0.name == "db" }) else { throw Mistake(found: .unknownRedisOption) }
+        guard options.allSatisfy({ $0.name == "db" }) else { throw ParseError(found: .unknownRedisOption) }
 
         let numbers = path + options.map(\.value)
         if numbers.isEmpty { return 0 }
         guard numbers.count == 1, let number = Int(numbers[0]), (0...maxDatabase).contains(number) else {
-            throw Mistake(found: .badDatabase, allowed: .redisDatabase(max: maxDatabase))
+            throw ParseError(found: .badDatabase, allowed: .redisDatabase(max: maxDatabase))
         }
         return number
     }

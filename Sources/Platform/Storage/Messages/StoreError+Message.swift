@@ -5,7 +5,7 @@ extension StoreError {
     package var message: Message {
         switch self {
         case .unreachable(let failure): failure.message
-        case .timedOut: ConnectionFailure.noAnswer.message
+        case .timedOut: ConnectionFailure.noResponse.message
         case .rejected(let rejection): rejection.message
         }
     }
@@ -32,7 +32,7 @@ extension ConnectionFailure {
                 severity: .info,
                 summary: Localized(en: "the host name cannot be resolved", zh: "域名解析失败")
             )
-        case .refused:
+        case .connectionRefused:
             Message(
                 code: "connection-refused",
                 severity: .info,
@@ -44,7 +44,7 @@ extension ConnectionFailure {
                 severity: .info,
                 summary: Localized(en: "the connection was closed", zh: "连接已断开")
             )
-        case .noAnswer:
+        case .noResponse:
             Message(
                 code: "no-response",
                 severity: .info,
@@ -64,7 +64,7 @@ extension ConnectionFailure {
                 ),
                 cause: cause.message
             )
-        case .sentinelsRefuse:
+        case .rejectedBySentinels:
             Message(
                 code: "sentinel-rejected",
                 severity: .info,

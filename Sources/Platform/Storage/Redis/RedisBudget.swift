@@ -9,7 +9,7 @@ package struct RedisBudget: Sendable, Equatable {
 
     /// For the queues and receipts of callbacks.
     package var eventBytes: Int
-    /// For the call log, the usage and the sightings of keys.
+    /// For the call log, the usage and the key uses.
     package var callLogBytes: Int
     /// Whether Redis has rejected a write from this node for lack of memory in the last ten minutes.
     ///

@@ -16,14 +16,14 @@ extension StoreError {
             case .cannotConnect(let address, let cause):
                 .unreachable(.server(address: address, cause: StoreError(cause, script: nil)))
             case .hostUnknown: .unreachable(.hostUnknown)
-            case .connectionRefused: .unreachable(.refused)
+            case .connectionRefused: .unreachable(.connectionRefused)
             case .closed: .unreachable(.closed)
-            case .noAnswer: .unreachable(.noAnswer)
+            case .noResponse: .unreachable(.noResponse)
             case .protocolViolation: .unreachable(.unexpectedReply)
             case .tls(let failure): .unreachable(ConnectionFailure(failure))
             case .system(let description): .unreachable(.systemError(Excerpt(description)))
             case .noSentinel(let cause): .unreachable(.noSentinel(cause: StoreError(cause, script: nil)))
-            case .sentinelsRefuse: .unreachable(.sentinelsRefuse)
+            case .rejectedBySentinels: .unreachable(.rejectedBySentinels)
             case .unknownMaster(let name): .unreachable(.unknownMaster(name: name))
             }
     }

@@ -5,7 +5,7 @@ import Storage
 extension FetchFailure {
     package var message: Message {
         switch reason {
-        case .refused(let error):
+        case .rejected(let error):
             error.message
         case .unexpectedResponse(let status, let byteCount):
             Message(
@@ -46,7 +46,7 @@ extension FetchFailure {
                     zh: "请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca"
                 )
             )
-        case .noAnswer(let detail):
+        case .noResponse(let detail):
             Message(
                 code: "wechat-no-response",
                 severity: .warning,

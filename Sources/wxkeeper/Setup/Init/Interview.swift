@@ -7,8 +7,8 @@ struct Interview {
     let options: InitOptions
 
     func askAppID() throws -> String {
-        let question = Question(prompt: InitPhrase.appidPrompt, rule: InitPhrase.appidRule, option: "--appid")
-        return try question.answer(given: options.appid) { $0.isName(punctuation: "_-") }
+        let prompt = Prompt(message: InitPhrase.appidPrompt, rule: InitPhrase.appidRule, option: "--appid")
+        return try prompt.answer(given: options.appid) { $0.isName(punctuation: "_-") }
     }
 
     /// Only an id that starts with `ww` determines the kind, because older corporations' ids look like account ids.
@@ -20,27 +20,27 @@ struct Interview {
             return .wecom
         }
 
-        let question = Question(
-            prompt: InitPhrase.kindPrompt,
+        let prompt = Prompt(
+            message: InitPhrase.kindPrompt,
             rule: InitPhrase.kindRule,
             option: "--kind",
             defaultAnswer: App.Kind.officialAccount.rawValue
         )
-        return try question.answer(given: options.kind, parse: App.Kind.init)
+        return try prompt.answer(given: options.kind, parse: App.Kind.init)
     }
 
     func askAppSecret() throws -> String {
-        try Question.appSecret(from: options.secretFile)
+        try Prompt.appSecret(from: options.secretFile)
     }
 
     func askAppName() throws -> String? {
-        let question = Question(
-            prompt: InitPhrase.appNamePrompt,
+        let prompt = Prompt(
+            message: InitPhrase.appNamePrompt,
             rule: InitPhrase.appNameRule,
             option: "--name",
             defaultAnswer: ""
         )
-        let name = try question.answer(given: options.name) { name in
+        let name = try prompt.answer(given: options.name) { name in
             name.isEmpty || ValueRules.allowsAppName(name, environment: ProcessEnvironment.variables)
         }
         return name.isEmpty ? nil : name
@@ -53,26 +53,26 @@ struct Interview {
             return given.isEmpty ? nil : given
         }
 
-        let question = Question(
-            prompt: InitPhrase.redisPrompt,
+        let prompt = Prompt(
+            message: InitPhrase.redisPrompt,
             rule: InitPhrase.redisRule,
             option: "--redis",
             defaultAnswer: ""
         )
-        let url = try question.answer(given: nil) { url in
+        let url = try prompt.answer(given: nil) { url in
             url.isEmpty || ValueRules.allowsRedisURL(url, environment: ProcessEnvironment.variables)
         }
         return url.isEmpty ? nil : url
     }
 
     func askAddress() throws -> HostPort {
-        let question = Question(
-            prompt: InitPhrase.listenPrompt,
+        let prompt = Prompt(
+            message: InitPhrase.listenPrompt,
             rule: InitPhrase.listenRule,
             option: "--listen",
             defaultAnswer: NodeSettings.defaultListen.description
         )
-        return try question.answer(
+        return try prompt.answer(
             given: options.listen,
             parse: { text in
                 guard let address = HostPort(text), address.isConcrete else { return nil }
@@ -82,12 +82,12 @@ struct Interview {
     }
 
     func askNodeName(taken: String? = nil) throws -> String {
-        let question = Question(
-            prompt: InitPhrase.nodeNamePrompt,
+        let prompt = Prompt(
+            message: InitPhrase.nodeNamePrompt,
             rule: InitPhrase.nodeNameRule,
             option: "--id",
             defaultAnswer: ProcessInfo.processInfo.hostName
         )
-        return try question.answer(given: options.id) { $0.isName() && $0 != taken }
+        return try prompt.answer(given: options.id) { $0.isName() && $0 != taken }
     }
 }

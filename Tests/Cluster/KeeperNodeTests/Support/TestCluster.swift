@@ -27,7 +27,7 @@ final class TestCluster {
 
     static func run(_ body: (TestCluster) async throws -> Void) async throws {
         try await Sandbox.with { sandbox in
-            let store = try FileStore(folder: sandbox.path, logger: LogBook().logger)
+            let store = try FileStore(folder: sandbox.path, logger: LogRecorder().logger)
             let apps = [shop, blog].map { SimulatedApp(id: $0.rawValue, secret: appSecret) }
 
             try await SimulatorServer.run(apps: apps) { weChat in
@@ -61,7 +61,7 @@ final class TestCluster {
         let spy = SpyStore(store, hints: hints)
         spy.update { $0.isDown = isStoreDown }
 
-        let log = LogBook()
+        let log = LogRecorder()
         let copy = RegistryFile(folder: "\(folder)/\(name)", keyring: Keyring(secret))
         let registrar = try await Registrar(file: configuration, copy: copy, log: nil)
         let service = NodeService(

@@ -17,7 +17,7 @@ struct TestNode {
 
     let service: NodeService
     let store: SpyStore
-    let log: LogBook
+    let log: LogRecorder
     let task: Task<Void, Never>
 
     var status: NodeStatus { service.snapshot.status(at: service.now) }

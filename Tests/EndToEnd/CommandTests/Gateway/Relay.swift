@@ -52,7 +52,7 @@ struct Relay {
 
     /// Pauses 19 MB uploads before their last byte, measures the node's temporary files, and then completes them.
     func parkUploads(_ count: Int, seconds: Int = 2) async throws -> ParkedUploads {
-        try wechat.answer("upload", "{}")
+        try wechat.stub("upload", "{}")
         let script = """
             import glob, http.client, os, time
             uploads = [http.client.HTTPConnection("\(machine.address)") for _ in range(\(count))]

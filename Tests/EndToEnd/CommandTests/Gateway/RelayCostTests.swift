@@ -5,7 +5,7 @@ import Testing
 @Suite(.serialized, .enabled(if: isBenchmarkRun)) struct RelayCostTests {
     @Test func combiningMarksInADownloadUseLittleCPU() async throws {
         try await Relay.with { relay in
-            try relay.wechat.answer("get", #"{"a\#(hostileMarks)":1}"#)
+            try relay.wechat.stub("get", #"{"a\#(hostileMarks)":1}"#)
             let before = try await relay.processorSeconds()
             for _ in 1...3 {
                 let status = try await relay.call("get").prefix(12)
@@ -18,7 +18,7 @@ import Testing
     @Test func combiningMarksInATokenResponseUseLittleCPU() async throws {
         try await Relay.with { relay in
             let key = "a" + hostileMarks
-            try relay.wechat.answer("stable_token", #"{"\#(key)":1,"access_token":"second","expires_in":7200}"#)
+            try relay.wechat.stub("stable_token", #"{"\#(key)":1,"access_token":"second","expires_in":7200}"#)
             let check = try await relay.machine.run(
                 "\(relay.variables) prlimit --cpu=3 wxkeeper check --live --config a.yaml"
             )
@@ -29,7 +29,7 @@ import Testing
 
     @Test func combiningMarksInAResponseToTheCLIUseLittleCPU() async throws {
         try await Relay.with { relay in
-            try relay.wechat.answer("token", #"{"a\#(hostileMarks)":1}"#)
+            try relay.wechat.stub("token", #"{"a\#(hostileMarks)":1}"#)
             let token = try await relay.machine.run(
                 "WXKEEPER_KEY=\(clientKey) prlimit --cpu=3 wxkeeper token --url \(relay.wechat.url)"
             )

@@ -18,7 +18,7 @@ import WeChatSimulator
         try await Relay.with { relay in
             let body = String(repeating: "x", count: 700_000)
             for line in ["HTTP/1.1 -12: x", "HTTP/1.1 404: x", "HTTP/: x"] {
-                try relay.wechat.answer("get", headers: ["X-Before: kept", line], body)
+                try relay.wechat.stub("get", headers: ["X-Before: kept", line], body)
                 let response = try await relay.call("get")
 
                 #expect(response.hasPrefix("HTTP/1.1 200 OK\r\n"))
@@ -33,7 +33,7 @@ import WeChatSimulator
             let switching = "HTTP/1.1 101 Switching Protocols\r\n\r\n" + String(repeating: "x", count: 100_000)
             let tooManyHeaders = "HTTP/1.1 200 OK\r\n" + String(repeating: "a:\n", count: 5000) + "\r\n{}"
             for reply in [switching, tooManyHeaders] {
-                try relay.wechat.answer("get", bytes: Array(reply.utf8))
+                try relay.wechat.stub("get", bytes: Array(reply.utf8))
                 let status = try await relay.call("get").prefix(12)
                 #expect(status == "HTTP/1.1 504")
             }
@@ -46,7 +46,7 @@ import WeChatSimulator
             let early = "HTTP/1.1 103 Early Hints\r\nX-Early: 1\r\n\r\n"
             let lines = "HTTP/1.1 499 Not Today\r\nX-Empty:\r\nx-twice: 1\r\nx-twice: 2\r\nX-Wxkeeper-Node: z\r\n"
             let head = Array("\(early)\(lines)X-Name: ".utf8) + nameInGBK
-            try relay.wechat.answer("get", bytes: head + Array("\r\nContent-Length: 2\r\n\r\nno".utf8))
+            try relay.wechat.stub("get", bytes: head + Array("\r\nContent-Length: 2\r\n\r\nno".utf8))
             let response = try await relay.call("get")
 
             #expect(response.hasPrefix("HTTP/1.1 499 Not Today\r\n"))
@@ -59,7 +59,7 @@ import WeChatSimulator
     @Test func aWellKnownStatusGetsItsStandardReasonPhrase() async throws {
         try await Relay.with { relay in
             let reply = "HTTP/1.1 403 Not Today\r\nContent-Length: 2\r\n\r\nno"
-            try relay.wechat.answer("get", bytes: Array(reply.utf8))
+            try relay.wechat.stub("get", bytes: Array(reply.utf8))
             let response = try await relay.call("get")
 
             #expect(response.hasPrefix("HTTP/1.1 403 Forbidden\r\n"))
@@ -71,7 +71,7 @@ import WeChatSimulator
     @Test(arguments: fileHeaders) func aFileThatLooksLikeAnErrorIsNotTreatedAsOne(headers: [String]) async throws {
         try await Relay.with { relay in
             for file in [Self.rejection, #"{"errcode":40001}"#] {
-                try relay.wechat.answer("get", headers: headers, file)
+                try relay.wechat.stub("get", headers: headers, file)
                 #expect(try await relay.call("get").hasSuffix(file))
             }
             #expect(relay.wechat.calls(of: "get") == 2)
@@ -83,10 +83,10 @@ import WeChatSimulator
 
     @Test func aFileDoesNotClearAnAlarmAndTheAlarmHasNoLink() async throws {
         try await Relay.with { relay in
-            try relay.wechat.answer("list", headers: ["Content-Type: text/plain"], Self.rejection)
+            try relay.wechat.stub("list", headers: ["Content-Type: text/plain"], Self.rejection)
             _ = try await relay.call("list")
             #expect(try await !relay.read("/status").contains("x.example"))
-            try relay.wechat.answer("list", headers: Self.fileHeaders[0], #"{"errcode":0}"#)
+            try relay.wechat.stub("list", headers: Self.fileHeaders[0], #"{"errcode":0}"#)
             _ = try await relay.call("list")
             #expect(try await relay.read("/status").contains("203.0.113.66"))
         }
@@ -95,7 +95,7 @@ import WeChatSimulator
     @Test func linksAndMarkupAreStrippedFromAnUnknownError() async throws {
         try await Relay.with { relay in
             let errmsg = "odd fault, see http://x.example/ x.example <@all> [a](b) now."
-            try relay.wechat.answer("stable_token", #"{"errcode":12345,"errmsg":"\#(errmsg)"}"#)
+            try relay.wechat.stub("stable_token", #"{"errcode":12345,"errmsg":"\#(errmsg)"}"#)
             let check = try await relay.machine.run("\(relay.variables) wxkeeper check --live --config a.yaml")
 
             #expect(check.errors.contains("odd fault see now (errcode 12345)"))
@@ -129,7 +129,7 @@ import WeChatSimulator
     @Test(arguments: ["mute=20", "deaf=20"])
     func aCallReturns504IfWeChatDoesNotRespondWithinTheCallTimeout(silence: String) async throws {
         try await Relay.with(wechat: "call-timeout: 1s") { relay in
-            try relay.wechat.answer("upload", "{}")
+            try relay.wechat.stub("upload", "{}")
             let response = try await relay.upload("upload?\(silence)")
 
             #expect(response.hasPrefix("HTTP/1.1 504"))
@@ -139,14 +139,14 @@ import WeChatSimulator
 
     @Test func aSlowUploadDoesNotCountTowardTheCallTimeout() async throws {
         try await Relay.with(wechat: "call-timeout: 2s") { relay in
-            try relay.wechat.answer("upload", "{}")
+            try relay.wechat.stub("upload", "{}")
             #expect(try await relay.parkUploads(1, seconds: 4).answeredCount == 1)
         }
     }
 
     @Test(.enabled(if: isLongRun)) func byDefaultCallsSurviveAFortySecondStallAndAShutdown() async throws {
         try await Relay.with { relay in
-            try relay.wechat.answer("upload", "{}")
+            try relay.wechat.stub("upload", "{}")
             async let mute = relay.upload("upload?mute=40")
             async let deaf = relay.upload("upload?deaf=40")
             try await eventually("both calls arrive") { relay.wechat.calls(of: "upload") == 2 }
@@ -180,8 +180,8 @@ import WeChatSimulator
     }
 
     private func configureWeComApp(on machine: Machine, at server: ScriptedWeChat) throws {
-        try server.answer("gettoken", #"{"errcode":0,"access_token":"private-token","expires_in":7200}"#)
-        try server.answer("send", #"{"errcode":0}"#)
+        try server.stub("gettoken", #"{"errcode":0,"access_token":"private-token","expires_in":7200}"#)
+        try server.stub("send", #"{"errcode":0}"#)
         let wecom = "kind: wecom, corpid: ww1, secret: { value: \(appSecret) }, base-url: '\(server.url)/'"
         try machine.configure("  - { appid: hr, \(wecom) }\n" + Relay.clients)
     }

@@ -36,19 +36,19 @@ struct ScriptedWeChat {
         url = "http://127.0.0.1:\(port)"
         filePrefix = "\(sandbox.path)/reply-\(port)-"
         process = try await sandbox.start("python3", ["-c", Self.script, "\(port)", filePrefix])
-        try answer("stable_token", #"{"access_token":"the-token-of-the-scripted-wechat","expires_in":7200}"#)
-        try answer("get_api_domain_ip", #"{"ip_list":[]}"#)
+        try stub("stable_token", #"{"access_token":"the-token-of-the-scripted-wechat","expires_in":7200}"#)
+        try stub("get_api_domain_ip", #"{"ip_list":[]}"#)
         try await process.waitFor("listening")
     }
 
     /// Sets a response with status 200.
-    func answer(_ name: String, headers: [String] = ["Content-Type: application/json"], _ body: String) throws {
+    func stub(_ name: String, headers: [String] = ["Content-Type: application/json"], _ body: String) throws {
         let lines = ["HTTP/1.1 200 OK", "Connection: close", "Content-Length: \(body.utf8.count)"] + headers
-        try answer(name, bytes: Array((lines.joined(separator: "\r\n") + "\r\n\r\n" + body).utf8))
+        try stub(name, bytes: Array((lines.joined(separator: "\r\n") + "\r\n\r\n" + body).utf8))
     }
 
     /// Sets a raw response, including the head.
-    func answer(_ name: String, bytes: [UInt8]) throws {
+    func stub(_ name: String, bytes: [UInt8]) throws {
         try Data(bytes).write(to: URL(filePath: filePrefix + name))
     }
 

@@ -92,12 +92,12 @@ extension StoreTests {
                 try await server.send(line: "ACL SETUSER default -info")
                 try await server.send(line: "CONFIG SET maxmemory \(used - 500_000)")
 
-                await #expect(throws: refused(.outOfMemory)) { try await store.tick() }
+                await #expect(throws: rejected(.outOfMemory)) { try await store.tick() }
 
                 #expect(store.session.budget.value == RedisBudget(totalBytes: 0, isSuspended: true))
                 try await eventually("the call log is deleted") { try await server.send("DBSIZE").integer == 0 }
                 try await eventually("the lease is taken") { (try? await store.tick())?.isHeld == true }
-                await #expect(throws: refused(.outOfMemory)) { try await traffic.append("x", count: 1, to: .failed) }
+                await #expect(throws: rejected(.outOfMemory)) { try await traffic.append("x", count: 1, to: .failed) }
                 await traffic.close()
             }
         }

@@ -22,8 +22,8 @@ extension StoreTests {
                 let used = try #require(info.text.firstMatch(of: /used_memory:(\d+)/).flatMap { Int($0.1) })
                 try await server.send(line: "CONFIG SET maxmemory \(used * 5 / 4)")
 
-                await #expect(throws: refused(.outOfMemory)) { try await traffic.append("x", count: 1, to: .failed) }
-                await #expect(throws: refused(.outOfMemory)) { try await traffic.count(["a"]) }
+                await #expect(throws: rejected(.outOfMemory)) { try await traffic.append("x", count: 1, to: .failed) }
+                await #expect(throws: rejected(.outOfMemory)) { try await traffic.count(["a"]) }
                 #expect(try await traffic.texts(of: .failed) == ["before"])
                 #expect(try await store.tick().isHeld)
                 #expect(!store.session.budget.value.isSuspended)
@@ -83,7 +83,7 @@ extension StoreTests {
 
         @Test func `the live check fails and cleans up if Redis lacks a required command`() async throws {
             try await withRedis(["--rename-command", "HSCAN", "HIDDEN"]) { store, server in
-                await #expect(throws: refused(.commandUnavailable)) {
+                await #expect(throws: rejected(.commandUnavailable)) {
                     try await RedisTrafficStore.check(in: store.session)
                 }
                 let keyCount = try await server.send("DBSIZE").integer

@@ -121,7 +121,7 @@ import Testing
             #expect(try await connection.ask(Requests.read).status == 200)
 
             let yaml = TestConfiguration.apps + TestConfiguration.client("new", "apps: [wx1]")
-            try node.provider.reload(Configuration(yaml: yaml))
+            try node.fake.reload(Configuration(yaml: yaml))
             #expect(try await connection.ask(Requests.read).status == 401)
             #expect(try await connection.ask(http("GET /token", key: "new-key")).status == 200)
         }

@@ -23,7 +23,7 @@ import Testing
 
     @Test func `the allowance refills at the configured rate, up to the burst size`() {
         _ = admittedCount(of: .reads, after: .zero)
-        #expect(limiter.tryToAdmit(client, .reads, at: start) == .refused(retryAfter: .milliseconds(100)))
+        #expect(limiter.tryToAdmit(client, .reads, at: start) == .rejected(retryAfter: .milliseconds(100)))
         #expect(admittedCount(of: .reads, after: .milliseconds(300)) == 3)
         #expect(admittedCount(of: .reads, after: .seconds(3600)) == 10)
     }

@@ -35,7 +35,7 @@ import Testing
 
             // On a busy machine the key may be revoked before routing, and an unknown `secret` gets 40125.
             #expect([errcode, 40125].contains(reply.errcode))
-            #expect(node.provider.refreshRequests.isEmpty)
+            #expect(node.fake.refreshRequests.isEmpty)
             #expect(wechat.targets.isEmpty)
         }
     }
@@ -72,12 +72,12 @@ import Testing
 
     @Test func `a report that is waiting when its key is revoked gets no token`() async throws {
         try await TestServer.with { node in
-            node.provider.holdRefreshes()
+            node.fake.holdRefreshes()
             async let reply = node.send(Requests.report)
-            try await node.provider.waitForRefreshRequest()
+            try await node.fake.waitForRefreshRequest()
 
             node.changeClients { $0.keys = [] }
-            node.provider.releaseRefreshes()
+            node.fake.releaseRefreshes()
 
             #expect(try await reply.status == 401)
         }
@@ -97,10 +97,10 @@ extension TestServer {
     }
 
     fileprivate func changeClients(_ change: (inout Client) -> Void) {
-        var configuration = provider.directory.value.configuration
+        var configuration = fake.directory.value.configuration
         for index in configuration.clients.indices {
             change(&configuration.clients[index])
         }
-        provider.reload(configuration)
+        fake.reload(configuration)
     }
 }

@@ -163,7 +163,7 @@ import Testing
     func `an HTTP 1.0 client gets an unchunked download and can detect truncation`(isWhole: Bool) async throws {
         let file = String(repeating: "x", count: 1 << 20)
         let response = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk(file) + (isWhole ? chunk("") : "")
-        try await TestServer.withScriptedWeChat(answering: { _ in response }) { node, _ in
+        try await TestServer.withScriptedWeChat(responding: { _ in response }) { node, _ in
             let connection = try await node.connect()
             connection.write("GET /cgi-bin/media/get?access_token=bot-key HTTP/1.0\r\n\r\n")
             try await connection.waitUntilClosed()

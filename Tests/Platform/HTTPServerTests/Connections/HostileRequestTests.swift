@@ -129,12 +129,12 @@ import Testing
 
     @Test func `pipelining behind a slow request closes the connection after the first response`() async throws {
         try await TestServer.with { node in
-            node.provider.holdRefreshes()
+            node.fake.holdRefreshes()
             let connection = try await node.connect()
             connection.write(Requests.report + String(repeating: Self.nextRequest, count: 50))
-            try await node.provider.waitForRefreshRequest()
+            try await node.fake.waitForRefreshRequest()
             try await connection.channel.close(mode: .output)
-            node.provider.releaseRefreshes()
+            node.fake.releaseRefreshes()
 
             let first = try await connection.reply()
             #expect(first["refreshed"] == "false")

@@ -11,7 +11,7 @@ import Testing
 @Suite struct ShutdownTests {
     @Test func `a draining node disables keep-alive`() async throws {
         try await TestServer.with { node in
-            node.provider.with { $0.snapshot.node.isDraining = true }
+            node.fake.with { $0.snapshot.node.isDraining = true }
             let reply = try await node.send(Requests.read)
             #expect(reply.header("Connection") == "close")
         }
@@ -21,14 +21,14 @@ import Testing
         try await TestServer.with { node in
             let idle = try await node.connect()
             #expect(try await idle.ask(Requests.read).status == 200)
-            node.provider.holdRefreshes()
+            node.fake.holdRefreshes()
             let busy = try await node.connect()
             busy.write(Requests.report)
-            try await node.provider.waitForRefreshRequest()
+            try await node.fake.waitForRefreshRequest()
 
             await node.services.triggerGracefulShutdown()
             try await idle.waitUntilClosed()
-            node.provider.releaseRefreshes()
+            node.fake.releaseRefreshes()
             #expect(try await busy.reply().status == 200)
         }
     }

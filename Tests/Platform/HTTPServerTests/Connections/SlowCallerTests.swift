@@ -63,7 +63,7 @@ import TokenAPI
         var limits = ConnectionLimits()
         limits.transfer = .milliseconds(300)
         try await TestServer.with(limits: limits) { node in
-            node.provider.setToken(String(repeating: "x", count: 300_000), of: "wx1")
+            node.fake.setToken(String(repeating: "x", count: 300_000), of: "wx1")
             let connection = try await node.connect(as: .notReading)
             connection.write(String(repeating: Requests.read, count: 100))
 
@@ -144,9 +144,9 @@ import TokenAPI
     ) async throws {
         // The gateway reads this much at once, so its own work ends before the caller has read anything.
         let download = "HTTP/1.1 200 OK\r\nContent-Length: 65000\r\n\r\n" + String(repeating: "x", count: 65_000)
-        try await TestServer.withScriptedWeChat(limits: limits, answering: { _ in download }) { node, _ in
+        try await TestServer.withScriptedWeChat(limits: limits, responding: { _ in download }) { node, _ in
             if response == .status {
-                node.provider.replaceApps(count: 500)
+                node.fake.replaceApps(count: 500)
             }
             let connection = try await node.connect(as: .notReading)
             connection.write(response.request)

@@ -77,10 +77,10 @@ import Testing
     @Test(arguments: [true, false])
     func `a client that half-closes still gets its response`(sendsCloseNotify: Bool) async throws {
         try await TestServer.with(over: .tls) { node in
-            node.provider.holdRefreshes()
+            node.fake.holdRefreshes()
             let connection = try await node.connect()
             connection.write(Requests.report)
-            try await node.provider.waitForRefreshRequest()
+            try await node.fake.waitForRefreshRequest()
 
             let channel = connection.channel
             if sendsCloseNotify {
@@ -93,7 +93,7 @@ import Testing
             }
             // Give the server time to see the half-close before the response is ready.
             try await Task.sleep(for: .milliseconds(200))
-            node.provider.releaseRefreshes()
+            node.fake.releaseRefreshes()
 
             #expect(try await connection.reply().status == 200)
             try await connection.waitUntilClosed()

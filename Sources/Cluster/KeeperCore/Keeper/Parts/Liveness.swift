@@ -61,7 +61,7 @@ struct Liveness: Equatable {
     }
 
     /// Forgets our call, because its result is in the store or has been superseded.
-    mutating func forgetUnstoredCall() {
+    mutating func clearUnstoredCall() {
         unstoredCallEnd = nil
     }
 

@@ -14,7 +14,7 @@ struct PeerPolling {
     /// The first request is always urgent.
     private var isUrgent = true
     /// When the last leader most recently sent its credential or WeChat's error.
-    private var leaderAnsweredAt = Instant.origin
+    private var leaderRespondedAt = Instant.origin
 
     /// When to ask the last leader next.
     ///
@@ -30,9 +30,9 @@ struct PeerPolling {
 
         // The leader may keep returning the same credential. Ask more often as the expiry approaches, so that there is
         // still time to fetch it ourselves if a request goes unanswered.
-        let timeLeft = credential.expiresAt - leaderAnsweredAt
+        let timeLeft = credential.expiresAt - leaderRespondedAt
         let pause = min(schedule.pollPause(for: credential), timeLeft / Schedule.requestsInTimeLeft)
-        let nextPoll = leaderAnsweredAt + pause
+        let nextPoll = leaderRespondedAt + pause
 
         let renewal = max(schedule.dueTime(of: credential, jitter: jitter), nextPoll)
         let wanted = min(renewal, nextRoutineCheck)
@@ -52,13 +52,13 @@ struct PeerPolling {
         leaderUnableUntil = time
     }
 
-    mutating func leaderAnswered(hasLeftUsWithoutCredential: Bool, _ context: NodeContext) {
-        leaderAnsweredAt = context.now
+    mutating func leaderResponded(hasLeftUsWithoutCredential: Bool, _ context: NodeContext) {
+        leaderRespondedAt = context.now
         isUrgent = false
 
         // With no credential to schedule by, we would otherwise ask four times a second until the failure ends.
         if hasLeftUsWithoutCredential {
-            notBefore = context.now + max(Schedule.answerWait, context.checkRound)
+            notBefore = context.now + max(Schedule.responseWait, context.checkRound)
         }
     }
 
@@ -75,8 +75,8 @@ struct PeerPolling {
         notBefore = time
     }
 
-    mutating func lookupEnded(wasAnswered: Bool) {
-        unansweredLookups = wasAnswered ? 0 : unansweredLookups + 1
+    mutating func lookupEnded(gotResponse: Bool) {
+        unansweredLookups = gotResponse ? 0 : unansweredLookups + 1
     }
 
     mutating func restartLookups(at time: Instant) {

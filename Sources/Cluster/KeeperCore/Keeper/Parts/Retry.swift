@@ -119,22 +119,22 @@ struct Retry {
     /// A response with the failure of our last call, or nil if that call did not fail.
     ///
     /// `isTokenDead` tells the requesting node to stop trusting its token.
-    func answerWithLastCall(isTokenDead: Bool = false, at now: Instant) -> RefreshResponse? {
+    func responseFromLastCall(isTokenDead: Bool = false, at now: Instant) -> RefreshResponse? {
         guard let backoff else { return nil }
         var failure = backoff.failure
         failure.isTokenDead = isTokenDead
 
         let wait = (backoff.until - now).atLeastZero
-        return backoff.reaction == nil ? .unreachable(failure, retryAfter: wait) : .refused(failure, retryAfter: wait)
+        return backoff.reaction == nil ? .unreachable(failure, retryAfter: wait) : .rejected(failure, retryAfter: wait)
     }
 
-    /// Like `answerWithLastCall`, but nil once the back-off has elapsed.
-    func answerDuringBackoff(at now: Instant) -> RefreshResponse? {
-        now < notBefore ? answerWithLastCall(at: now) : nil
+    /// Like `responseFromLastCall`, but nil once the back-off has elapsed.
+    func responseDuringBackoff(at now: Instant) -> RefreshResponse? {
+        now < notBefore ? responseFromLastCall(at: now) : nil
     }
 
-    /// Like `answerWithLastCall`, but nil once the failure is cleared, which a probe can do during the back-off.
-    func answerWhileFailing(isTokenDead: Bool, at now: Instant) -> RefreshResponse? {
-        isFailing ? answerWithLastCall(isTokenDead: isTokenDead, at: now) : nil
+    /// Like `responseFromLastCall`, but nil once the failure is cleared, which a probe can do during the back-off.
+    func responseWhileFailing(isTokenDead: Bool, at now: Instant) -> RefreshResponse? {
+        isFailing ? responseFromLastCall(isTokenDead: isTokenDead, at: now) : nil
     }
 }

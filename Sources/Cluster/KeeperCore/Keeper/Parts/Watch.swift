@@ -12,7 +12,7 @@ struct Watch {
     /// Why a probe could not tell whether the token works.
     enum ProbeFailure {
         /// WeChat rejected the probe, which at least shows that this node can reach it.
-        case refused
+        case rejected
         case addressRejected
         /// WeChat was busy or unreachable, so the next probe may well succeed.
         case transient
@@ -56,7 +56,7 @@ struct Watch {
     }
 
     /// Postpones the routine check, because the last leader's response takes its place.
-    mutating func leaderAnswered(_ context: NodeContext) {
+    mutating func leaderResponded(_ context: NodeContext) {
         nextRoutineCheck = context.nextWatch
     }
 
@@ -68,9 +68,9 @@ struct Watch {
         switch outcome {
         case .alive, .dead:
             failedProbes = 0
-        case .refused:
+        case .rejected:
             failedProbes += 1
-            lastProbeFailure = .refused
+            lastProbeFailure = .rejected
         case .inconclusive:
             failedProbes += 1
             lastProbeFailure = outcome.contact == .addressRejected ? .addressRejected : .transient
@@ -78,10 +78,10 @@ struct Watch {
     }
 
     mutating func noteVerdict(failure: FetchFailure?, at now: Instant) {
-        verdict = Verdict(until: now + Schedule.verdictLife, failure: failure)
+        verdict = Verdict(until: now + Schedule.verdictTTL, failure: failure)
     }
 
-    mutating func forgetVerdict() {
+    mutating func clearVerdict() {
         verdict = nil
     }
 
