@@ -213,7 +213,7 @@ let package = Package(
                 "RedisClient", "Storage", "Threads", .grdb, .httpTypes, .hummingbirdCore, .logging, .serviceLifecycle,
             ],
             path: "Sources/Features/CallLog",
-            resources: [.embedInCode("Storing/traffic.lua")],
+            resources: [.embedInCode("Storage/traffic.lua")],
             swiftSettings: settings
         ),
         .target(
@@ -234,7 +234,7 @@ let package = Package(
                 .hummingbirdCore, .logging, .serviceLifecycle,
             ],
             path: "Sources/Features/Callbacks",
-            resources: [.embedInCode("Storing/queue.lua")],
+            resources: [.embedInCode("Storage/queue.lua")],
             swiftSettings: settings
         ),
         .target(

@@ -143,7 +143,7 @@ import Testing
     }
 
     @Test func `the documented ACL allows every command in the script`() throws {
-        let script = try readFile(repositoryPath + "/Sources/Features/Callbacks/Storing/queue.lua")
+        let script = try readFile(repositoryPath + "/Sources/Features/Callbacks/Storage/queue.lua")
         let used = script.matches(of: /redis\.p?call\('(\w+)'/).map { "+" + $0.1.lowercased() }
 
         let allowed = try documentedACL()
