@@ -933,6 +933,7 @@ components:
       properties:
         code: { type: string }
         level: { $ref: "#/components/schemas/Level" }
+        subject: { type: string, description: "What it is about besides its apps, such as an API path or a subscriber." }
         errcode: { type: integer }
         summary: { type: string }
         advice: { type: string }

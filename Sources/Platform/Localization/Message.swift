@@ -10,7 +10,7 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
     package let severity: Severity
     /// What happened, without a full stop.
     package var summary: Localized
-    /// What to do, starting with the first step, which the console prints in bold up to the first `;` or `。`.
+    /// What to do, starting with the first step.
     package let advice: Localized?
     /// The impact on callers, which follows the advice but is not inherited by a message that this one causes.
     package let consequence: Localized?

@@ -43,6 +43,13 @@ import Testing
                "summary": {"chinese": "错", "english": "wrong"}}}
             """
         try expectRoundTrip(of: ClusterProblem.self, problem)
+
+        let withSubject = """
+            {"credentialIDs": [],
+             "message": {"code": "c", "severity": "warning", "summary": {"chinese": "错", "english": "wrong"}},
+             "subject": "crm"}
+            """
+        try expectRoundTrip(of: ClusterProblem.self, withSubject)
     }
 
     @Test func `a record keeps its format`() throws {

@@ -17,6 +17,7 @@ import WeChatSimulator
             let rid = String(try #require(rejection.firstMatch(of: /rid: ([\w-]+)/)).1)
 
             try await cluster.waitUntilAllNodesShow("most calls came from greedy (5), caller (7, of which 7 failed)")
+            try await cluster.waitUntilAllNodesShow(#""subject":"\#(Self.path)""#)
             try await cluster.waitUntilAllNodesShow(#""node":"\#(follower.name)""#, at: "/calls?search=\(rid)")
             try await eventually("the webhook receives the alarm") { cluster.alarms.contains(Self.path) }
             for node in cluster.nodes {

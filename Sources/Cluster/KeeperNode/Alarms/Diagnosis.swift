@@ -9,6 +9,8 @@ package import Localization
 package struct ClusterProblem: Hashable, Codable, Sendable {
     package let message: Message
     package var credentialIDs: [CredentialID] = []
+    /// See `Alarm.Subject.name`.
+    package var subject: String?
 }
 
 /// All problems that a node knows about at one moment.
@@ -107,6 +109,7 @@ package struct Diagnosis: Sendable {
 extension ClusterProblem {
     init(_ alarm: Alarm) {
         self.init(message: alarm.message, credentialIDs: [alarm.credentialID].compactMap(\.self))
+        subject = alarm.subject.name
     }
 
     init(_ group: AlarmGroup) {

@@ -86,6 +86,7 @@ struct StatusBuilder {
         return StatusDocument.Problem(
             code: message.code,
             level: message.severity == .critical ? .critical : .warning,
+            subject: finding.subject,
             errcode: message.errcode,
             summary: message.text(in: language),
             advice: message.advice(in: language),

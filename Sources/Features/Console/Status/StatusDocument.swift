@@ -55,6 +55,8 @@ package struct StatusDocument: Codable, Sendable {
         /// See `Message.code`.
         package var code: String
         package var level: Level
+        /// What the problem is about besides its apps, such as the API path whose quota is used up.
+        package var subject: String?
         package var errcode: Int?
         package var summary: String
         /// What to do about it.

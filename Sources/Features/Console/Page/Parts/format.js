@@ -9,14 +9,6 @@ export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 export const BEIJING_OFFSET_MS = 8 * HOUR_MS;
 
-/** The commands that messages mention, as patterns. */
-const COMMANDS = [
-  "wxkeeper (?:refresh|app set-secret|client revoke|calls --failed --appid) [\\w.-]*\\w",
-  "wxkeeper (?:check --live|alarm test|init)",
-  "systemctl \\w+ wxkeeper",
-];
-const COMMAND = new RegExp(`(${COMMANDS.join("|")})`);
-
 const numberFormat = new Intl.NumberFormat("en");
 export const compactFormat = new Intl.NumberFormat("en", { notation: "compact" });
 export const timeFormat = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
@@ -28,9 +20,9 @@ export function sentence(text) {
   return isChinese ? text : text.replace(/^(?!wxkeeper)[a-z](?=[a-z']* )/, letter => letter.toUpperCase());
 }
 
-/** A message from the node, with its commands set as code. */
+/** Formats a message for display. As in Markdown, text between backticks becomes code. */
 export function prose(text) {
-  return sentence(text).split(COMMAND).map((part, index) => index % 2 ? element("code", part) : part);
+  return sentence(text).split("`").map((part, index) => index % 2 ? element("code", part) : part);
 }
 
 export function number(value) {

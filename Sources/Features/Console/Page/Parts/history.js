@@ -21,7 +21,7 @@ export function eventList(entries, count) {
 
 function eventItem(entry) {
   const details = [
-    !namesClient(entry) && entry.client && t(`by ${entry.client}`, `操作人 ${entry.client}`),
+    !isClientAction(entry) && entry.client && t(`by ${entry.client}`, `操作人 ${entry.client}`),
     entry.appid && entry.appid !== route.id && (entry.name ?? entry.appid),
     !isAboutLease(entry) && t(`on ${entry.node}`, `节点 ${entry.node}`),
     entry.reason,
@@ -35,14 +35,15 @@ function isAboutLease(entry) {
   return entry.type === "takeover" || entry.type === "step-down";
 }
 
-function namesClient(entry) {
-  return entry.summary.startsWith(`${entry.client} `);
+/** The summary of such an entry already names the client. */
+function isClientAction(entry) {
+  return entry.type === "operator-request" || entry.type === "change";
 }
 
 function eventTitle(entry) {
   // These have no subject: "acquired the lease".
   if (isAboutLease(entry)) return `${entry.node} ${entry.summary}`;
-  return namesClient(entry) ? entry.summary : sentence(entry.summary);
+  return isClientAction(entry) ? entry.summary : sentence(entry.summary);
 }
 
 /** Who led when, newest first. A leader that vanished recorded no end, so its term lasts until the next one. */

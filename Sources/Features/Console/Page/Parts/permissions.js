@@ -38,8 +38,8 @@ export function whereToChange(entry, section) {
   if (entry.source !== "file") return readOnlyNote();
   return element("p.aside", prose(t(
     `Defined in the configuration file (or the environment). To change it, edit "${section}" there on every node `
-      + "and run systemctl reload wxkeeper.",
-    `该项来自配置文件（或环境变量）。如需修改，请在每个节点上编辑 ${section} 段，再执行 systemctl reload wxkeeper。`,
+      + "and run `systemctl reload wxkeeper`.",
+    `该项来自配置文件（或环境变量）。如需修改，请在每个节点上编辑 ${section} 段，再执行 \`systemctl reload wxkeeper\`。`,
   )));
 }
 

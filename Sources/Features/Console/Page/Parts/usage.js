@@ -91,8 +91,7 @@ function pathRank(members) {
 
 function quotaConcern(row) {
   const isToday = !route.filters.day || route.filters.day === beijingDay();
-  const namesPath = concern => concern.summary.match(/\/[\w/*-]+/)?.[0] === row.path;
-  return isToday && concernsAbout(row.appid, "quota-exceeded").find(namesPath);
+  return isToday && concernsAbout(row.appid, "quota-exceeded").find(concern => concern.subject === row.path);
 }
 
 /** A day has room for a few thousand rows. The rest is counted under the name "other". */

@@ -25,8 +25,8 @@ function lostContact() {
   if (statusError.answer.isBlocked) return { level: "critical", summary: statusError.message };
   const silence = t(`Lost contact with ${location.host}`, `无法连接 ${location.host}`);
   const advice = t(
-    "Check your network and run systemctl status wxkeeper on the node, or open another node. This page keeps trying.",
-    "请检查网络，并在节点上执行 systemctl status wxkeeper，或改用其他节点的地址。页面会自动重连。",
+    "Check your network and run `systemctl status wxkeeper` on the node, or open another node. Reconnecting…",
+    "请检查网络，并在节点上执行 `systemctl status wxkeeper`，或改用其他节点的地址。页面会自动重连。",
   );
   return { level: "critical", summary: statusError.status ? statusError.message : silence, advice };
 }
@@ -34,11 +34,9 @@ function lostContact() {
 /** The gravest concern is spelled out; the others open on demand, so that the view stays in sight. */
 export function banner() {
   const [gravest, ...others] = currentConcerns();
-  const [cause, particulars] = gravest.summary.split(/(?:; |；)(.*)/s);
-  const headline = element("h2", { "aria-live": "polite" }, prose(cause));
+  const headline = element("h2", { "aria-live": "polite" }, prose(gravest.summary));
   const note = !gravest.app_count && element("p", stateOfTokens());
-  const body = [particulars && element("p", prose(particulars)), note, concernDetails(gravest)];
-  const first = element(`article.${gravest.level}`, headline, body);
+  const first = element(`article.${gravest.level}`, headline, note, concernDetails(gravest));
   return element("section", { id: "concerns", "aria-label": t("Health", "运行状况") }, first, others.map(otherConcern));
 }
 
@@ -63,7 +61,7 @@ function concernDetails(concern) {
     apps.map(app => affectedApp(app, concern)),
     unlisted > 0 && element("p", link(href("apps"), t(`…and ${unlisted} more.`, `另有 ${unlisted} 个应用。`))),
     subscribersLink(concern),
-    advice && remedy(advice),
+    advice && element("p.advice", element("b", t("What to do", "处理方法")), prose(advice)),
   ];
 }
 
@@ -117,11 +115,4 @@ function consequence(app, concernCode) {
     return t("has a new token, but this can happen again.", "已重新获取 token，但随时可能再被顶掉。");
   }
   return null;
-}
-
-/** The advice, with its first step in bold. */
-function remedy(advice) {
-  const [, first, rest] = advice.match(/(.*?)(?:; |[；。]|\. |$)(.*)/s);
-  const label = element("b", t("What to do", "处理方法"));
-  return element("p.advice", label, element("strong", prose(first)), prose(rest));
 }

@@ -43,8 +43,8 @@ export function loginView() {
     "aria-describedby": "login-notes",
   });
   const hint = t(
-    "The admin key, or another with the right observe. After wxkeeper init, it is in the file admin.key.",
-    "管理员密钥，或其他有 observe 权限的密钥。wxkeeper init 生成的管理员密钥在 admin.key 文件里。",
+    "The admin key, or another with the right observe. After `wxkeeper init`, it is in the file admin.key.",
+    "管理员密钥，或其他有 observe 权限的密钥。`wxkeeper init` 生成的管理员密钥在 admin.key 文件里。",
   );
   const form = element(
     "form.card",
