@@ -1,7 +1,7 @@
-"""Uses the console in Chromium as operators would: browser.py SIMULATOR_URL NODE_URL...
+"""Tests the console in Chromium: browser.py SIMULATOR_URL NODE_URL...
 
-One operator has a wide screen, a mouse and English. The other has a narrow dark one, only a keyboard, Chinese, and
-reaches the nodes over plain HTTP through a balancer with a path prefix. Both do the same work.
+Two operators perform the same tasks. One uses English, a wide screen and a mouse. The other uses Chinese, a narrow
+screen in dark mode and only the keyboard, and connects over plain HTTP through a load balancer with a path prefix.
 """
 
 import http.server
@@ -29,7 +29,7 @@ errors = []
 
 
 class Balancer(http.server.BaseHTTPRequestHandler):
-    """Serves the nodes in turn below /wx, and refuses the paths that begin with `blocked`."""
+    """Proxies /wx to the nodes in round-robin order, and rejects paths that start with `blocked`."""
 
     nodes = itertools.cycle(NODES)
     blocked = "/nothing"
@@ -40,12 +40,12 @@ class Balancer(http.server.BaseHTTPRequestHandler):
         if path == self.path or path.startswith(self.blocked):
             self.send_error(403)
             return
-        answer = requests.request(self.command, next(self.nodes) + path, headers=dict(self.headers), data=body)
-        self.send_response_only(answer.status_code)
-        for name, value in answer.headers.items():
+        response = requests.request(self.command, next(self.nodes) + path, headers=dict(self.headers), data=body)
+        self.send_response_only(response.status_code)
+        for name, value in response.headers.items():
             self.send_header(name, value)
         self.end_headers()
-        self.wfile.write(answer.content)
+        self.wfile.write(response.content)
 
     do_GET = do_POST = do_PUT = do_DELETE = forward
 
@@ -111,7 +111,7 @@ class Operator:
     def sees(self, selector, text):
         expect(self.page.locator(selector).first).to_contain_text(text)
 
-    def check_fit(self):
+    def check_no_overflow(self):
         cut = self.page.evaluate("""[...document.querySelectorAll("html, dialog, article, .card, .tile, td")]
             .filter(box => box.scrollWidth > box.clientWidth + 1).map(box => box.id || box.tagName)""")
         assert not cut, f"cut off in {self.page.url} at {self.page.viewport_size}: {cut}"
@@ -121,21 +121,21 @@ def new_operator(browser, url, language, has_mouse, width, theme):
     page = browser.new_page(locale=language, color_scheme=theme, viewport={"width": width, "height": 800})
     page.set_default_timeout(TIMEOUT_MS)
     page.on("pageerror", lambda error: errors.append(error.stack))
-    page.on("console", note_console_line)
+    page.on("console", record_browser_error)
     page.on("request", lambda request: request.url.startswith(url) or errors.append(request.url))
     return Operator(page, url, language, has_mouse)
 
 
-def note_console_line(line):
-    # Chromium logs every refused request, and the checks cause many on purpose.
+def record_browser_error(line):
+    # Chromium logs every failed request, and the checks cause many on purpose.
     if line.type in ("error", "warning") and not line.text.startswith("Failed to load resource"):
         errors.append(line.text)
 
 
 def admin(method, path, **body):
-    answer = requests.request(method, NODES[0] + path, json=body, headers={"Authorization": f"Bearer {ADMIN_KEY}"})
-    assert answer.ok, answer.text
-    return answer.json()
+    response = requests.request(method, NODES[0] + path, json=body, headers={"Authorization": f"Bearer {ADMIN_KEY}"})
+    assert response.ok, response.text
+    return response.json()
 
 
 def simulate(path, **body):
@@ -152,8 +152,8 @@ def read_status(key, appid="wxshop"):
     return requests.get(f"{NODES[-1]}/token?appid={appid}", headers={"Authorization": f"Bearer {key}"}).status_code
 
 
-def cause_trouble():
-    """`campaign` uses a quota up, and one of `shop`'s machines keeps an old key. Returns the rid of a failed call."""
+def create_problems():
+    """Makes `campaign` use up a quota and one `shop` machine use an old key. Returns the rid of a failed call."""
     campaign = admin("PUT", "/admin/clients/campaign", apps=["wxshop"], can=["call"])["key"]
     old_key = admin("PUT", "/admin/clients/shop", apps=["wxshop"], can=["call"])["key"]
     new_key = admin("POST", "/admin/clients/shop/rotate", grace="1h")["key"]
@@ -163,23 +163,23 @@ def cause_trouble():
     send_message(old_key, "10.0.0.35")
 
     simulate("fault", fault="error", appid="wxshop", errcode=45009, times=1)
-    refusal = send_message(new_key, "10.0.0.21")
-    assert refusal["errcode"] == 45009, refusal
-    return re.search(r"rid: ([\w-]+)", refusal["errmsg"])[1]
+    failure = send_message(new_key, "10.0.0.21")
+    assert failure["errcode"] == 45009, failure
+    return re.search(r"rid: ([\w-]+)", failure["errmsg"])[1]
 
 
 def logs_in_and_arrives_at_the_linked_view(operator):
     policy = operator.page.goto(operator.url + "#/nodes").headers["content-security-policy"]
     assert "default-src 'none'" in policy and "unsafe" not in policy, policy
-    operator.log_in("not-the-key-of-anybody")
+    operator.log_in("an-unknown-client-key")
     expect(operator.page.locator("#login-notes .notice")).to_be_visible()
-    operator.check_fit()
+    operator.check_no_overflow()
     operator.log_in(ADMIN_KEY)
     expect(operator.page.locator("#nodes tbody tr")).to_have_count(len(NODES))
 
 
-def finds_who_used_the_quota_up(operator):
-    operator.use(operator.page.get_by_role("link", name=operator.word("Who used it up", "谁用完了额度")))
+def finds_the_client_that_used_up_the_quota(operator):
+    operator.use(operator.page.get_by_role("link", name=operator.word("Usage by client", "查看各客户端用量")))
     used_up = operator.word("Quota used up", "额度已用完")
     operator.sees("#usage tbody tr", re.compile(f"{SEND_PATH}.*{used_up}.*campaign.*90%"))
 
@@ -203,7 +203,7 @@ def finds_who_still_uses_the_old_key(operator):
     operator.sees("#old-keys", re.compile("shop.*10.0.0.35"))
     expect(operator.page.locator("#old-keys")).not_to_contain_text("10.0.0.21")
     operator.use(operator.page.locator("#old-keys a"))
-    operator.sees("#keys", re.compile("10.0.0.21.*10.0.0.35.*" + operator.word("Not moved yet", "尚未更换")))
+    operator.sees("#keys", re.compile("10.0.0.21.*10.0.0.35.*" + operator.word("Not migrated", "尚未更换")))
 
 
 def take_new_key(operator):
@@ -212,7 +212,7 @@ def take_new_key(operator):
     key = page.text_content("#new-key")
     operator.use(page.locator("#new-key + button"))
     operator.sees("#new-key + button", operator.word("Copied", "已复制"))
-    operator.check_fit()
+    operator.check_no_overflow()
     example = page.text_content("#snippet").replace("console.test", "127.0.0.1")
     assert b"access_token" in subprocess.run(example, shell=True, capture_output=True).stdout
 
@@ -237,7 +237,7 @@ def adds_edits_rotates_and_revokes_a_client(operator):
     operator.fill("[name='limits.reads']", "fast")
     operator.submit()
     expect(page.locator("[aria-invalid]")).to_have_count(2)
-    operator.check_fit()
+    operator.check_no_overflow()
     operator.fill("#field-from", "127.0.0.1")
     operator.fill("[name='limits.reads']", "50/s")
     operator.submit()
@@ -268,8 +268,8 @@ def adds_an_app_changes_its_secret_and_removes_it(operator):
     operator.fill("#field-appid", appid)
     operator.fill("#field-secret", "0" * 32)
     operator.submit()
-    operator.sees("[data-name=secret] .mistakes", "40125")
-    operator.check_fit()
+    operator.sees("[data-name=secret] .field-errors", "40125")
+    operator.check_no_overflow()
     operator.fill("#field-secret", "1" * 32)
     operator.confirm()
     operator.sees("#tokens", operator.word("Healthy", "正常"))
@@ -303,8 +303,8 @@ def subscribes_and_discards_the_backlog(operator, appid):
     operator.fill("#field-id", "crm")
     operator.fill("#field-url", "http://169.254.169.254/")
     operator.submit()
-    operator.sees("[data-name=url] .mistakes", "subscriber-networks")
-    operator.check_fit()
+    operator.sees("[data-name=url] .field-errors", "subscriber-networks")
+    operator.check_no_overflow()
     operator.fill("#field-url", "http://127.0.0.1:1/wechat")
     operator.confirm()
 
@@ -314,7 +314,7 @@ def subscribes_and_discards_the_backlog(operator, appid):
     operator.sees("#subscribers", operator.word("Cannot connect", "无法连接订阅方"))
     operator.sees("#events", "text")
     assert "confidential" not in operator.page.content()
-    operator.check_fit()
+    operator.check_no_overflow()
     operator.press("Retry now", "立即重试")
     operator.confirm()
     operator.press("Discard", "清空积压")
@@ -336,13 +336,13 @@ def sees_every_view_fit_at_every_width(operator):
         expect(page.locator("[aria-busy]")).to_have_count(0)
         for width in (390, 801, 1440):
             page.set_viewport_size({"width": width, "height": 800})
-            operator.check_fit()
+            operator.check_no_overflow()
         if operator.language == "zh":
             assert not re.search("[a-z]+ [a-z]+ [a-z]+", page.inner_text("#page").replace("systemctl ", "")), view
     page.set_viewport_size(own_size)
 
 
-def pages_and_searches_while_polls_leave_the_field_alone(operator):
+def paginates_and_searches_without_losing_focus(operator):
     page = operator.page
     rows = page.locator("#apps tbody tr")
     operator.open("apps")
@@ -357,14 +357,14 @@ def pages_and_searches_while_polls_leave_the_field_alone(operator):
     assert page.evaluate("[document.activeElement.name, String(getSelection())]") == ["search", "商城"]
 
 
-def is_told_of_a_failing_token_and_retries(operator):
+def sees_a_failing_token_and_retries(operator):
     page = operator.page
     page.goto(f"{operator.url}#/apps/wx10")
     simulate("fault", fault="error", appid="wx10", errcode=40125, times=1000)
     operator.press("Force a refresh", "强制刷新")
-    for _ in range(20):  # A cluster that has just started may refuse.
+    for _ in range(20):  # A cluster that has just started may reject the request.
         operator.submit()
-        if "40125" in page.text_content("dialog .refusal .notice"):
+        if "40125" in page.text_content("dialog .form-error .notice"):
             break
         page.wait_for_timeout(1000)
     operator.close_dialog()
@@ -380,11 +380,11 @@ def is_told_of_a_failing_token_and_retries(operator):
     operator.sees("#history", "40125")
 
 
-def notices_that_the_node_is_gone_and_back(operator):
+def reconnects_and_changes_the_leader(operator):
     page = operator.page
     operator.open("nodes")
     page.context.set_offline(True)
-    operator.sees("#concerns", "Lost contact")
+    operator.sees("#concerns", "Cannot connect")
     expect(page.locator(".view button")).to_have_count(0)
     page.context.set_offline(False)
     operator.press("Step down", "切换 leader")
@@ -392,17 +392,17 @@ def notices_that_the_node_is_gone_and_back(operator):
     operator.sees("#terms", "requested a step-down")
 
 
-def is_offered_force_for_the_last_admin(operator):
+def must_confirm_revoking_the_last_admin(operator):
     operator.page.goto(f"{operator.url}#/clients/admin")
     operator.sees("#settings", "configuration file")
     expect(operator.page.get_by_role("button", name="Rotate key")).to_have_count(0)
     operator.press("Revoke", "吊销")
     operator.submit()
-    operator.sees("dialog .refusal button", "Do it anyway")
+    operator.sees("dialog .form-error button", "Continue anyway")
     operator.close_dialog()
 
 
-def is_told_that_the_balancer_blocks_a_path(operator):
+def sees_that_the_balancer_blocks_a_path(operator):
     Balancer.blocked = "/admin"
     operator.open("clients")
     operator.sees("#clients", "拦截了 /admin")
@@ -416,20 +416,20 @@ def logs_out_and_in_as_an_observer(operator):
     page.wait_for_selector("#key")
     page.reload()
     operator.log_in(OBSERVER_KEY)
-    operator.sees(".view", operator.word("the right admin", "admin 权限"))
+    operator.sees(".view", operator.word("the admin permission", "admin 权限"))
     expect(page.locator(".view-header button")).to_have_count(0)
 
 
-def returns_to_the_view_after_the_session_ended(operator):
+def returns_to_the_view_after_the_session_expires(operator):
     page = operator.page
     page.goto(f"{operator.url}#/calls?errcode=45009")
     page.context.clear_cookies()
-    operator.sees("#login-notes", operator.word("session has ended", "登录已失效"))
+    operator.sees("#login-notes", operator.word("session has expired", "登录已失效"))
     operator.log_in(ADMIN_KEY)
     expect(page.locator("[name=errcode]")).to_have_value("45009")
 
 
-def is_told_what_is_unknown_without_redis(operator):
+def sees_what_is_unavailable_without_redis(operator):
     with socket.create_connection(("127.0.0.1", REDIS_PORT)) as redis:
         redis.sendall(b"SHUTDOWN NOSAVE\r\n")
         redis.recv(100)
@@ -447,27 +447,27 @@ def main(browser):
 
     english = new_operator(browser, NODES[0] + "/", "en", has_mouse=True, width=1440, theme="light")
     logs_in_and_arrives_at_the_linked_view(english)
-    is_told_of_a_failing_token_and_retries(english)
-    notices_that_the_node_is_gone_and_back(english)
-    is_offered_force_for_the_last_admin(english)
-    rid = cause_trouble()
-    do_the_daily_work(english, rid)
+    sees_a_failing_token_and_retries(english)
+    reconnects_and_changes_the_leader(english)
+    must_confirm_revoking_the_last_admin(english)
+    rid = create_problems()
+    perform_common_tasks(english, rid)
     english.page.close()
 
     chinese = new_operator(browser, balancer_url, "zh", has_mouse=False, width=390, theme="dark")
     logs_in_and_arrives_at_the_linked_view(chinese)
     assert not chinese.page.evaluate("isSecureContext")
-    is_told_that_the_balancer_blocks_a_path(chinese)
-    do_the_daily_work(chinese, rid)
-    returns_to_the_view_after_the_session_ended(chinese)
-    is_told_what_is_unknown_without_redis(chinese)
+    sees_that_the_balancer_blocks_a_path(chinese)
+    perform_common_tasks(chinese, rid)
+    returns_to_the_view_after_the_session_expires(chinese)
+    sees_what_is_unavailable_without_redis(chinese)
 
 
-def do_the_daily_work(operator, rid):
-    finds_who_used_the_quota_up(operator)
+def perform_common_tasks(operator, rid):
+    finds_the_client_that_used_up_the_quota(operator)
     finds_why_a_call_failed(operator, rid)
     finds_who_still_uses_the_old_key(operator)
-    pages_and_searches_while_polls_leave_the_field_alone(operator)
+    paginates_and_searches_without_losing_focus(operator)
     adds_edits_rotates_and_revokes_a_client(operator)
     adds_an_app_changes_its_secret_and_removes_it(operator)
     sees_every_view_fit_at_every_width(operator)
@@ -476,7 +476,7 @@ def do_the_daily_work(operator, rid):
 
 expect.set_options(timeout=TIMEOUT_MS)
 with sync_playwright() as playwright:
-    # Browsers treat the loopback as secure, so plain HTTP needs another name for it.
+    # Browsers treat localhost as a secure context, so testing plain HTTP needs another host name.
     arguments = ["--disable-gpu", "--no-proxy-server", "--host-resolver-rules=MAP console.test 127.0.0.1"]
     try:
         main(playwright.chromium.launch(executable_path="/usr/bin/chromium", args=arguments))

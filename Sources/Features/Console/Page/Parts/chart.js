@@ -1,4 +1,4 @@
-// Calls by hour as bars. Reads outnumber gateway calls by far, so they get a plot and a scale of their own.
+// A bar chart of calls per hour. Reads far outnumber gateway calls, so they have their own plot and scale.
 
 import { element } from "./dom.js";
 import { compactFormat, number, timeFormat } from "./format.js";
@@ -9,7 +9,7 @@ const CHART_HEIGHT = 244;
 const CALLS_PLOT = { top: 34, height: 120 };
 const READS_PLOT = { top: 188, height: 32 };
 
-/** `hours` are `{ start, calls, failed, reads }`, oldest first, where `calls` leaves out the reads. */
+/** `hours` are `{ start, calls, failed, reads }`, oldest first, where `calls` excludes reads. */
 export function hourlyChart(hours) {
   const callsMax = roundedUp(Math.max(...hours.map(hour => Math.max(hour.calls, hour.failed))));
   const readsMax = roundedUp(Math.max(...hours.map(hour => hour.reads)));
@@ -21,7 +21,7 @@ export function hourlyChart(hours) {
     gridLine(CALLS_PLOT, 0, callsMax),
     gridLine(READS_PLOT, 1, readsMax),
     gridLine(READS_PLOT, 0, readsMax),
-    element("text", { x: 0, y: READS_PLOT.top - 7 }, t("Reads of tokens and tickets", "token 和 ticket 读取")),
+    element("text", { x: 0, y: READS_PLOT.top - 7 }, t("Token and ticket reads", "token 和 ticket 读取")),
     hours.map((hour, index) => hourColumn(hour, index / hours.length, callsMax, readsMax)),
   );
   const figures = element("details", element("summary", t("Show as a table", "查看数据表")), hourlyTable(hours));
@@ -38,7 +38,7 @@ export function chartLegend() {
   );
 }
 
-/** The next round number whose half is a whole number too. */
+/** Rounds up to an even round number, so that the middle grid line has an integer label. */
 function roundedUp(value) {
   const magnitude = 10 ** Math.floor(Math.log10(Math.max(value, 1)));
   return [2, 4, 6, 8, 10].map(step => step * magnitude).find(limit => limit >= value);
@@ -52,7 +52,7 @@ function gridLine(plot, fraction, max) {
   ];
 }
 
-/** Across, everything is in percent, so that the chart fits any width without stretching its text. */
+/** Horizontal positions are percentages, so that the chart fits any width without stretching its text. */
 function hourColumn(hour, position, callsMax, readsMax) {
   const across = offset => `${100 * (position + offset / 24)}%`;
   function bar(style, plot, value, max) {
@@ -91,7 +91,7 @@ function chartSummary(hours) {
   const calls = number(sum(hours, "calls"));
   const failed = number(sum(hours, "failed"));
   return t(
-    `Bar chart by hour: ${calls} calls, ${failed} failed. The table below has the figures.`,
+    `Bar chart by hour: ${calls} calls, ${failed} failed. The table below has the data.`,
     `每小时调用量柱状图：共 ${calls} 次，失败 ${failed} 次。详细数据见下方表格。`,
   );
 }

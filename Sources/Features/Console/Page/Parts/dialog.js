@@ -1,4 +1,4 @@
-// Forms and confirmations. A dialog is built once and never polled, so nothing disturbs what is typed into it.
+// Forms and confirmations. A dialog is built once and never re-rendered, so polling cannot disturb the input.
 
 import { element } from "./dom.js";
 import { enumerate, prose } from "./format.js";
@@ -17,7 +17,7 @@ dialog.onclose = () => {
   if (hasLostFocus) document.querySelector("h1")?.focus({ preventScroll: true });
 };
 
-// Escape would hide a request that is on its way, or lose a key that is shown only once.
+// Escape would hide a request in progress, or lose a key that is shown only once.
 dialog.oncancel = event => {
   if (dialog.querySelector("[aria-busy], #new-key")) event.preventDefault();
 };
@@ -33,7 +33,7 @@ export function closeButton(text, style) {
   return button(text, () => dialog.close(), style);
 }
 
-/** Shows what came of a request, with the nodes that have not applied it yet. */
+/** Shows the result of a request, and the nodes that have not applied it yet. */
 export function showOutcome(title, text, pending) {
   const actions = element("div.actions", closeButton(t("Close", "关闭"), "primary"));
   showDialog(title, element("p", { id: "outcome" }, text), pendingNotice(pending), actions);
@@ -43,20 +43,20 @@ export function showOutcome(title, text, pending) {
 export function pendingNotice(pending = []) {
   const nodes = enumerate(pending);
   return pending.length > 0 && notice("warning", t(
-    `Not in force yet at ${nodes}. A node applies the change as soon as it reaches Redis.`,
+    `Not yet in effect on ${nodes}. A node applies the change as soon as it reaches Redis.`,
     `${nodes} 尚未生效，连上 Redis 后会自动同步。`,
   ));
 }
 
 /**
- * Opens a form. `submit(values, isForced)` sends it and shows the outcome; a `RequestError` keeps the form open.
+ * Opens a form. `submit(values, isForced)` sends it and shows the result. A `RequestError` keeps the form open.
  *
  * `onChange(form)` runs at the start and after every input, to show the fields that apply.
  */
 export function showForm({ title, content, verb, isDangerous, submit, onChange }) {
   const submitButton = element(`button.${isDangerous ? "danger" : "primary"}`, { type: "submit" }, verb);
   const actions = element("div.actions", closeButton(t("Cancel", "取消")), submitButton);
-  const refusal = element("div.refusal", { role: "alert", tabindex: -1 });
+  const refusal = element("div.form-error", { role: "alert", tabindex: -1 });
   const form = element("form", { novalidate: true, autocomplete: "off" }, content, refusal, actions);
 
   async function send(isForced) {
@@ -87,15 +87,15 @@ export function showForm({ title, content, verb, isDangerous, submit, onChange }
 }
 
 function clearMistakes(form) {
-  for (const place of form.querySelectorAll(".mistakes, .refusal")) {
-    place.replaceChildren();
+  for (const container of form.querySelectorAll(".field-errors, .form-error")) {
+    container.replaceChildren();
   }
   for (const control of form.querySelectorAll("[aria-invalid]")) {
     control.removeAttribute("aria-invalid");
   }
 }
 
-/** Puts each mistake beside its field, and whatever has no field above the buttons. */
+/** Shows each validation error next to its field, and all other errors above the buttons. */
 function showRefusal(form, error, force) {
   const { problems = [], can_force: canForce } = error.answer;
   const messages = problems.length > 0 ? [] : [refusalText(error)];
@@ -108,9 +108,9 @@ function showRefusal(form, error, force) {
     }
   }
 
-  const refusal = form.querySelector(".refusal");
+  const refusal = form.querySelector(".form-error");
   if (messages.length > 0 || canForce) {
-    const forceButton = canForce && button(t("Do it anyway", "仍然执行"), force, "danger");
+    const forceButton = canForce && button(t("Continue anyway", "仍然执行"), force, "danger");
     refusal.append(notice("critical", messages.map(text => element("p", prose(text))), forceButton));
   }
   const first = form.querySelector("[aria-invalid]") ?? refusal;
@@ -120,7 +120,7 @@ function showRefusal(form, error, force) {
 function refusalText(error) {
   if (error.status !== 0) return error.message;
   return t(
-    "No answer came, so this may or may not have been done. Check before you try again.",
+    "The node did not respond. Check whether the action took effect before you try again.",
     "没有收到响应，无法确定是否已执行。请先确认，再决定是否重试。",
   );
 }
@@ -132,16 +132,16 @@ function fieldFor(form, key) {
 }
 
 function markMistake(field, message) {
-  field.querySelector(".mistakes").append(element("p", prose(message)));
+  field.querySelector(".field-errors").append(element("p", prose(message)));
   field.querySelector("input").setAttribute("aria-invalid", "true");
   field.closest("details")?.setAttribute("open", "");
 }
 
 function fieldNotes(name, hint) {
-  return element("div", { id: `notes-${name}` }, element("div.mistakes"), hint && small(hint));
+  return element("div", { id: `notes-${name}` }, element("div.field-errors"), hint && small(hint));
 }
 
-/** `name` is the key in the configuration, under which the node reports mistakes. */
+/** `name` is the configuration key, which the node's validation errors refer to. */
 export function textField(name, label, hint, attributes = {}) {
   const id = `field-${name}`;
   const input = element("input", {
@@ -156,7 +156,7 @@ export function textField(name, label, hint, attributes = {}) {
   return element("div.field", { "data-name": name }, caption, input, fieldNotes(name, hint));
 }
 
-/** Radio buttons or check boxes. `choices` are `[value, label, hint]`, and `chosen` is a list of values. */
+/** Radio buttons or checkboxes. `choices` are `[value, label, hint]`, and `chosen` is a list of values. */
 export function choiceField(type, name, legend, choices, chosen) {
   const boxes = choices.map(([value, label, hint]) => {
     const checked = chosen.includes(value);
@@ -171,13 +171,13 @@ export function showField(form, name, isShown) {
   form.querySelector(`.field[data-name="${name}"]`).hidden = !isShown;
 }
 
-/** The items of a typed list, or null, which resets a key, if there are none. */
+/** Splits input at commas and spaces. Returns null for an empty list, which resets the setting in a merge patch. */
 export function typedList(text) {
   const items = text.split(/[\s,，、]+/).filter(Boolean);
   return items.length > 0 ? items : null;
 }
 
-/** Puts a new entry. That its name is taken is shown as a mistake in the field `nameKey`. */
+/** Creates an app or a client. A name conflict becomes a validation error of the field `nameKey`. */
 export async function addEntry(path, nameKey, body) {
   try {
     return await request("PUT", path, body, { "If-None-Match": "*" });
@@ -191,10 +191,10 @@ export function mistakeIn(key, message) {
   return new RequestError(message, 400, { problems: [{ key, message }] });
 }
 
-/** A name that was typed to become part of a path, where browsers would take dots alone for folders. */
+/** Reads a name for use in a URL path. Rejects one that has only dots, because browsers resolve `.` and `..`. */
 export function typedName(values, key) {
   const name = values.get(key).trim();
-  if (/^\.*$/.test(name)) throw mistakeIn(key, t("This is required.", "此项必填。"));
+  if (/^\.*$/.test(name)) throw mistakeIn(key, t("This field is required.", "此项必填。"));
   return name;
 }
 

@@ -1,4 +1,4 @@
-// Builds elements, and brings the document up to date with them.
+// Builds elements, and patches them into the document.
 
 const SVG_NAMESPACE = "http://www.w3.org/2000/svg";
 const SVG_TAGS = new Set(["svg", "g", "rect", "line", "path", "text"]);
@@ -7,8 +7,8 @@ const HANDLERS = ["onclick", "oninput", "onchange", "onsubmit"];
 /**
  * Builds an element from "tag.class.class", optional attributes, and children.
  *
- * Strings become text, so nothing from outside is ever parsed as HTML. Arrays are flattened; false, null and undefined
- * are left out. The attribute `key` identifies an item of a list for `patch`.
+ * Strings become text, so untrusted input is never parsed as HTML. Arrays are flattened, and false, null and undefined
+ * are skipped. The `key` attribute identifies a list item for `patch`.
  */
 export function element(name, ...children) {
   const [tag, ...classes] = name.split(".");
@@ -38,22 +38,22 @@ function setAttributes(node, attributes) {
   }
 }
 
-/** A child's place counts the absent children too, so that one that comes or goes does not displace the others. */
-function appendChildren(parent, children, outerPlace) {
+/** Positions count absent children too, so that a conditional child does not change the identity of its siblings. */
+function appendChildren(parent, children, parentPosition) {
   children.forEach((child, index) => {
     if (isAbsent(child)) return;
-    const place = `${outerPlace}/${child.key ?? index}`;
+    const position = `${parentPosition}/${child.key ?? index}`;
     if (Array.isArray(child)) {
-      appendChildren(parent, child, place);
+      appendChildren(parent, child, position);
       return;
     }
     const node = child instanceof Node ? child : document.createTextNode(child);
-    node.identity = `${place} ${node.nodeName}`;
+    node.identity = `${position} ${node.nodeName}`;
     parent.append(node);
   });
 }
 
-/** Gives `parent` these children, changing only what differs, so that focus, selection and typed text survive. */
+/** Updates the children of `parent`, changing only what differs, so that focus, selection and typed text survive. */
 export function patch(parent, ...children) {
   patchChildren(parent, element("div", ...children));
 }
@@ -68,7 +68,7 @@ function patchChildren(parent, model) {
     return old;
   });
 
-  // Moving a node takes its focus away. After the removals, only a real change of order moves one.
+  // Moving a node makes it lose focus. Remove old nodes first, so that a node moves only if the order changed.
   const kept = new Set(wanted);
   for (const node of [...parent.childNodes]) {
     if (!kept.has(node)) node.remove();
@@ -88,7 +88,7 @@ function patchNode(old, fresh) {
     if (old.data !== fresh.data) old.data = fresh.data;
     return;
   }
-  // Reading a select's value needs its options, which `patchChildren` may take away.
+  // Read a <select>'s value before `patchChildren` moves its options out.
   const value = fresh.value;
   patchAttributes(old, fresh);
   patchChildren(old, fresh);
@@ -101,7 +101,7 @@ function patchNode(old, fresh) {
 
 function patchAttributes(old, fresh) {
   for (const name of old.getAttributeNames()) {
-    // Whether a <details> is open is up to the reader.
+    // Keep a <details> open if the user expanded it.
     if (name !== "open" && !fresh.hasAttribute(name)) old.removeAttribute(name);
   }
   for (const { name, value } of fresh.attributes) {

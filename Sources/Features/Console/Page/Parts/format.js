@@ -15,7 +15,7 @@ export const timeFormat = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium"
 const englishDayFormat = new Intl.DateTimeFormat("en-GB", { month: "short", day: "numeric" });
 const chineseDayFormat = new Intl.DateTimeFormat("zh-CN", { month: "short", day: "numeric" });
 
-/** Capitalizes an English message, unless it begins with a name that must stay as it is. */
+/** Capitalizes an English message, unless it begins with a case-sensitive name such as `node.state`. */
 export function sentence(text) {
   return isChinese ? text : text.replace(/^(?!wxkeeper)[a-z](?=[a-z']* )/, letter => letter.toUpperCase());
 }
@@ -49,7 +49,7 @@ export function duration(seconds) {
   return t(`${Math.floor(seconds)} s`, `${Math.floor(seconds)} 秒`);
 }
 
-/** A time in the reader's zone, with its day unless that is today. Takes milliseconds or RFC 3339. */
+/** Formats a time in the user's time zone, with the date unless it is today. Takes milliseconds or RFC 3339. */
 export function clock(when) {
   const date = new Date(when);
   const time = timeFormat.format(date);
@@ -63,7 +63,7 @@ export function ago(when) {
   return element("time", { title: clock(when) }, text);
 }
 
-/** The day in Beijing, where WeChat's quotas end, as 2027-01-31. */
+/** The date in Beijing, such as 2027-01-31. WeChat resets its quotas at midnight there. */
 export function beijingDay(daysAgo = 0) {
   return new Date(now() + BEIJING_OFFSET_MS - daysAgo * DAY_MS).toISOString().slice(0, 10);
 }

@@ -1,4 +1,4 @@
-// Lists of what has happened: to tokens, to the lease, and to apps and clients.
+// History lists: token events, leader changes, and changes to apps and clients.
 
 import { element } from "./dom.js";
 import { clock, duration, sentence } from "./format.js";
@@ -15,7 +15,7 @@ export function historyResource(appid) {
 }
 
 export function eventList(entries, count) {
-  if (entries.length === 0) return empty(t("Nothing yet.", "暂无记录。"));
+  if (entries.length === 0) return empty(t("No history yet.", "暂无记录。"));
   return element("ol.events", entries.slice(0, count).map(eventItem));
 }
 
@@ -41,12 +41,12 @@ function isClientAction(entry) {
 }
 
 function eventTitle(entry) {
-  // These have no subject: "acquired the lease".
+  // The summary of a lease event does not name the node.
   if (isAboutLease(entry)) return `${entry.node} ${entry.summary}`;
   return isClientAction(entry) ? entry.summary : sentence(entry.summary);
 }
 
-/** Who led when, newest first. A leader that vanished recorded no end, so its term lasts until the next one. */
+/** Leader terms, newest first. A leader that crashed recorded no step-down, so its term lasts until the next one. */
 function leaderTerms(entries) {
   const takeovers = entries.filter(entry => entry.type === "takeover");
   return takeovers.map((takeover, index) => {
@@ -60,7 +60,7 @@ function leaderTerms(entries) {
 
 export function termList(entries, count) {
   const terms = leaderTerms(entries).slice(0, count);
-  if (terms.length === 0) return empty(t("Nothing yet.", "暂无记录。"));
+  if (terms.length === 0) return empty(t("No history yet.", "暂无记录。"));
   return element("ol.events", terms.map(termItem));
 }
 
@@ -70,7 +70,7 @@ function termItem(term) {
     "div",
     element("b", term.node),
     term.end && t(` for ${length} `, ` 任期 ${length} `),
-    term.isCurrent && badge("healthy", t("Leads now", "现任")),
+    term.isCurrent && badge("healthy", t("Current", "现任")),
     term.reason && small(sentence(term.reason)),
   );
   return element("li", { key: term.at_ms }, element("time", clock(term.at_ms)), text);

@@ -6,7 +6,7 @@ import { href } from "./route.js";
 import { appNames } from "./status.js";
 import { link } from "./widgets.js";
 
-/** The app that a token or ticket belongs to; a ticket is listed as APPID#TYPE. */
+/** The app that a token or ticket belongs to. A ticket is listed as APPID#TYPE. */
 export function ownerOf(credentialID) {
   return credentialID.split("#")[0];
 }
@@ -32,7 +32,7 @@ export function appKinds() {
   };
 }
 
-/** WeChat has quotas for a day, and limits for a minute or an hour that are less grave. */
+/** WeChat has daily quotas, and less serious rate limits per minute or hour. */
 export function quotaState(concern) {
   return concern.level === "critical" ? t("Quota used up", "额度已用完") : t("Rate limited", "频率超限");
 }

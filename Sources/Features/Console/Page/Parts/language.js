@@ -3,7 +3,7 @@
 const preferences = browserStorage();
 export let isChinese = (preferences.language ?? navigator.language).startsWith("zh");
 
-/** Where cookies are blocked, even looking at `localStorage` throws. */
+/** If cookies are blocked, even accessing `localStorage` throws. */
 function browserStorage() {
   try {
     return localStorage;

@@ -1,4 +1,4 @@
-// Which buttons will work, and what to tell the reader about those that are missing.
+// Decides which actions to offer, and explains why the others are unavailable.
 
 import { element } from "./dom.js";
 import { clock, prose } from "./format.js";
@@ -18,22 +18,22 @@ export function canChange() {
   return status.can_admin && status.accepts_changes && isInTouch();
 }
 
-/** Why apps and clients cannot be changed here; nothing if they can. */
+/** Explains why apps and clients are read-only, or returns null if they are editable. */
 export function readOnlyNote() {
   if (canChange() || statusError) return null;
   if (!status.can_admin) {
     return element("p.aside", t(
-      "To make changes here, log in with a key that has the right admin.",
+      "To make changes here, log in with a key that has the admin permission.",
       "如需在这里修改，请用有 admin 权限的密钥登录。",
     ));
   }
   return element("p.aside", t(
-    "This node takes no changes at the moment: it needs a writable node.state folder and, in a cluster, Redis.",
+    "This node cannot accept changes right now. It needs a writable node.state folder and, in a cluster, Redis.",
     "本节点暂时无法修改配置：node.state 目录必须可写，集群模式下还要能连上 Redis。",
   ));
 }
 
-/** Says where an app or client is changed, if not here. `section` is its list in the configuration file. */
+/** Explains how to edit a read-only app or client. `section` is its section in the configuration file. */
 export function whereToChange(entry, section) {
   if (entry.source !== "file") return readOnlyNote();
   return element("p.aside", prose(t(
@@ -52,16 +52,16 @@ export function sourceFact(entry) {
   return [t("Source", "来源"), [source, change]];
 }
 
-/** Each right as `[value, name, meaning]`. */
+/** Each permission as `[value, label, description]`. */
 export function clientRights() {
   return [
     ["read", "read", t("Get tokens and tickets", "读取 token 和 ticket")],
-    ["refresh", "refresh", t("Report a refused token", "上报失效的 token")],
+    ["refresh", "refresh", t("Report a rejected token", "上报失效的 token")],
     ["call", "call", t("Call WeChat through the gateway", "通过网关调用微信接口")],
-    ["listen", "listen", t("Fetch the events it subscribes to", "拉取订阅的回调事件")],
+    ["listen", "listen", t("Pull callback events", "拉取订阅的回调事件")],
     ["login", "login", t("Log users in", "小程序和网页的用户登录")],
-    ["observe", "observe", t("See this console and the metrics", "查看控制台和监控指标")],
+    ["observe", "observe", t("View the console and metrics", "查看控制台和监控指标")],
     ["operate", "operate", t("Force a refresh, switch the leader", "强制刷新、切换 leader")],
-    ["admin", "admin", t("Everything, and change apps and clients", "全部权限，可管理应用和客户端")],
+    ["admin", "admin", t("Full access, including apps and clients", "全部权限，可管理应用和客户端")],
   ];
 }

@@ -1,4 +1,4 @@
-// Talks to the node, and keeps what the current view shows up to date.
+// Sends requests to the node, and caches and polls the data of the current view.
 
 import { t } from "./language.js";
 import { drawSoon } from "./render.js";
@@ -6,33 +6,33 @@ import { drawSoon } from "./render.js";
 const READ_TIMEOUT_MS = 5000;
 const CHANGE_TIMEOUT_MS = 30_000;
 
-/** Where the page is served, which may be below a prefix. It leaves out credentials, which `fetch` refuses. */
+/** The console's URL, including any path prefix. It omits credentials, which `fetch` rejects. */
 export const BASE_URL = location.origin + location.pathname.replace(/\/?$/, "/");
 
 const resources = new Map();
 let clockOffsetMs = 0;
 
-/** A request that failed. `status` is 0 if no node answered; `answer` is the body of the node's refusal. */
+/** A failed request. `status` is 0 if no node responded, and `body` is the node's error response. */
 export class RequestError extends Error {
-  constructor(message, status = 0, answer = {}) {
+  constructor(message, status = 0, body = {}) {
     super(message);
     this.status = status;
-    this.answer = answer;
+    this.body = body;
   }
 }
 
-/** The time by the node's clock, so that "5 min ago" is true on a computer whose clock is wrong. */
+/** The node's current time, so that "5 min ago" is correct even if the user's clock is wrong. */
 export function now() {
   return Date.now() + clockOffsetMs;
 }
 
 function noteClock(response) {
   const offsetMs = Date.parse(response.headers.get("Date")) - Date.now();
-  // The header has whole seconds, so a small difference means nothing.
+  // The header has a resolution of one second, so ignore small differences.
   clockOffsetMs = Math.abs(offsetMs) > 5000 ? offsetMs : 0;
 }
 
-/** Adds those parameters to `path` that have a value. */
+/** Appends the non-empty parameters to `path`. */
 export function withQuery(path, parameters) {
   // `URLSearchParams` would write a space as "+", which the node takes literally.
   const given = Object.entries(parameters).filter(([, value]) => value);
@@ -40,7 +40,7 @@ export function withQuery(path, parameters) {
   return query ? `${path}?${query}` : path;
 }
 
-/** Returns the node's answer, or throws a `RequestError` whose message is fit to show. */
+/** Returns the parsed response body, or throws a `RequestError` with a message for the user. */
 export async function request(method, path, body, headers = {}) {
   let response;
   let answer;
@@ -65,23 +65,23 @@ export async function request(method, path, body, headers = {}) {
 }
 
 function noAnswerError() {
-  return new RequestError(t(`No answer from ${location.host}.`, `${location.host} 没有响应。`));
+  return new RequestError(t(`No response from ${location.host}.`, `${location.host} 没有响应。`));
 }
 
 function blockedError(path, status) {
   const blocked = `/${path.split(/[/?]/)[0]}`;
   const message = t(
-    `A load balancer or proxy blocks ${blocked} (HTTP ${status}). Allow it there, or open a node's own address.`,
-    `负载均衡或代理拦截了 ${blocked}（HTTP ${status}）。请放行该路径，或直接用节点地址打开本页。`,
+    `A load balancer or proxy blocks ${blocked} (HTTP ${status}). Allow it there, or connect to a node directly.`,
+    `负载均衡或代理拦截了 ${blocked}（HTTP ${status}）。请放行该路径，或直接用节点地址打开控制台。`,
   );
   return new RequestError(message, status, { isBlocked: true });
 }
 
 /**
- * What is known of `path`: `{ data, error, updatedAt }`. Fetches it if that is older than `maxAgeMs`, and draws again.
+ * Returns the cached `{ data, error, updatedAt }` for `path`. If it is older than `maxAgeMs`, reloads it and renders.
  *
- * Views call this whenever they are drawn, so only what is on the screen gets polled. When the path under a name
- * changes, as during a search, the previous data stays until the new has come, and `isChanging` is true.
+ * Views call this on every render, so only visible data is polled. When the path for a `name`
+ * changes, for example during a search, the old data stays and `isChanging` is true until the response arrives.
  */
 export function resource(name, path, maxAgeMs) {
   if (!resources.has(name)) resources.set(name, {});
@@ -110,7 +110,7 @@ async function load(entry, path) {
   drawSoon();
 }
 
-/** Has everything fetched again at the next drawing, as after a change. */
+/** Makes the next render reload every resource. */
 export function expireResources() {
   for (const entry of resources.values()) {
     entry.isExpired = true;

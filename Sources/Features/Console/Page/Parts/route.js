@@ -39,7 +39,7 @@ export function setFilters(changes) {
   location.hash = hrefWith(changes);
 }
 
-/** Puts typed text into the URL at once, and searches after a pause. Going back undoes the whole word. */
+/** Updates the URL immediately and debounces the search. Consecutive keystrokes share one history entry. */
 export function typeFilter(name, text) {
   const url = hrefWith({ [name]: text });
   if (history.state?.typedInto === name) {
@@ -64,7 +64,7 @@ export function followRoute() {
   focusView();
 }
 
-/** Takes the keyboard to the view, and the eye too if the banner takes much of the screen, as on a phone. */
+/** Focuses the view's heading, and scrolls to it if the banner fills much of the screen, as it does on a phone. */
 export function focusView() {
   const heading = document.querySelector("h1");
   scrollTo(0, 0);

@@ -37,7 +37,7 @@ export function rememberNames(credentials) {
   }
 }
 
-/** The concerns whose code begins with `prefix` and that name this app. */
+/** The concerns whose code begins with `prefix` and that affect this app. */
 export function concernsAbout(appid, prefix) {
   return status.problems.filter(concern => {
     return concern.code.startsWith(prefix) && concern.apps.some(app => app.appid === appid);

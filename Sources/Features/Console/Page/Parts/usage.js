@@ -1,4 +1,4 @@
-// Who called which path how often on one day.
+// One day's call counts by path, client and app.
 
 import { element } from "./dom.js";
 import { beijingDay, number, percent } from "./format.js";
@@ -15,7 +15,7 @@ const USAGE_DAYS = 30;
 const USAGE_ROWS = 1000;
 export const USAGE_MAX_AGE_MS = 5000;
 
-/** A node answers these from memory, so they cost none of WeChat's quotas. */
+/** A node serves these from memory, so they do not count against WeChat's quotas. */
 const READ_PATHS = new Set([
   "/token", "/token/refresh", "/ticket", "/jssdk/config", "/card/signature",
   "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken",
@@ -49,7 +49,7 @@ function usageTable(rows, subject) {
   const { shown, footer } = paginate(rowsByPath(rows));
   const clientColumns = [
     { title: t("Client", "客户端"), cell: usageClientCell },
-    { title: t("Share of successes", "成功调用占比"), cell: shareCell },
+    { title: t("Share of successful calls", "成功调用占比"), cell: shareCell },
   ];
   const appColumns = [{ title: t("App", "应用"), cell: usageAppCell }];
   const groupedPathCell = row => row.isFirst || row === shown[0] ? pathCell(row) : repeatedPathCell(row);
@@ -68,7 +68,7 @@ export function usageKey(row) {
   return `${row.path} ${row.client} ${row.appid}`;
 }
 
-/** Keeps the rows of a path together: first paths whose quota is used up, then the busiest, and reads last. */
+/** Groups rows by path. Paths that are over quota come first, then the busiest, and reads last. */
 function rowsByPath(rows) {
   const paths = groups(rows, row => row.path).map(members => {
     members.sort((one, other) => successes(other) - successes(one));
@@ -79,7 +79,7 @@ function rowsByPath(rows) {
   return paths.flatMap(({ members, total }) => members.map((row, index) => ({ ...row, total, isFirst: index === 0 })));
 }
 
-/** These show who used a quota up. A client that is refused now may have more calls, only because it repeats them. */
+/** Successful calls show which client used up a quota. The total would include the retries of rejected calls. */
 function successes(row) {
   return row.calls - row.failed;
 }
@@ -94,7 +94,7 @@ function quotaConcern(row) {
   return isToday && concernsAbout(row.appid, "quota-exceeded").find(concern => concern.subject === row.path);
 }
 
-/** A day has room for a few thousand rows. The rest is counted under the name "other". */
+/** A node stores a few thousand rows per day, and counts the rest under "other". */
 function isRemainder(row) {
   return row.path === "other";
 }

@@ -1,4 +1,4 @@
-// The pieces that views are made of. A tone is "healthy", "warning", "critical", or "" for none.
+// The building blocks of the views. A tone is "healthy", "warning", "critical", or "" for none.
 
 import { element, isAbsent } from "./dom.js";
 import { clock, number, prose } from "./format.js";
@@ -56,7 +56,7 @@ export function card(id, title, controls, ...content) {
   return element("section.card", { id }, heading, content);
 }
 
-/** A list of `[term, description]`; absent ones are left out. */
+/** A list of `[term, description]` pairs, which skips those without a description. */
 export function facts(...pairs) {
   const rows = pairs.filter(pair => pair && !isAbsent(pair[1]));
   return element("dl", rows.map(([term, text]) => element("div", element("dt", term), element("dd", text))));
@@ -65,7 +65,7 @@ export function facts(...pairs) {
 /**
  * A table whose rows become cards on a narrow screen.
  *
- * A column is `{ title, cell, style }`, where `cell` makes the content for an item. `key` identifies an item.
+ * A column is `{ title, cell, style }`, where `cell` returns the content for an item. `key` identifies an item.
  */
 export function table(items, key, columns) {
   const headings = columns.map(({ title, style = "" }) => element(title ? `th.${style}` : "td", title));
@@ -78,21 +78,21 @@ export function table(items, key, columns) {
   return element("table", element("thead", element("tr", headings)), element("tbody", rows));
 }
 
-/** Draws a resource with `render`, or says that it is loading or why it is missing. */
-export function loaded({ data, error, isChanging, updatedAt }, render) {
+/** Renders a resource's data with `renderData`, or else its loading state or error. */
+export function loaded({ data, error, isChanging, updatedAt }, renderData) {
   if (!data && !error) {
     return element("p.empty.loading", { "aria-busy": "true" }, t("Loading…", "加载中…"));
   }
   if (!data) {
     return notice("warning", prose(error.message));
   }
-  // The banner already says so when the node is gone.
+  // The banner already reports a lost connection.
   const warning = error && !statusError && notice("warning", prose(error.message), " ", outdatedNote(updatedAt));
-  return element("div", { "aria-busy": isChanging && "true" }, warning, render(data));
+  return element("div", { "aria-busy": isChanging && "true" }, warning, renderData(data));
 }
 
 export function outdatedNote(updatedAt) {
-  return t(`The figures below are from ${clock(updatedAt)}.`, `以下是 ${clock(updatedAt)} 的数据，可能已过时。`);
+  return t(`The data below is from ${clock(updatedAt)}.`, `以下是 ${clock(updatedAt)} 的数据，可能已过时。`);
 }
 
 export function textFilter(name, label, style = "") {
@@ -110,7 +110,7 @@ export function textFilter(name, label, style = "") {
   });
 }
 
-/** `choices` are `[value, text]`; the default comes first, with the value "". */
+/** `choices` are `[value, text]` pairs. The default comes first, with the value "". */
 export function choiceFilter(name, label, choices) {
   const options = choices.map(([value, text]) => {
     return element("option", { value, selected: value === route.filters[name] }, text);
@@ -126,7 +126,7 @@ export function filterText(name) {
 export function pager({ found, page, pages }) {
   if (pages <= 1) return null;
   function turn(text, target) {
-    // A disabled button would drop the keyboard's focus on reaching the last page.
+    // A disabled button would lose keyboard focus on the last page.
     const isPossible = target >= 1 && target <= pages;
     const onclick = () => isPossible && setFilters({ page: target });
     return element("button", { type: "button", onclick, "aria-disabled": !isPossible && "true" }, text);
@@ -136,7 +136,7 @@ export function pager({ found, page, pages }) {
   return element("div.card-footer", small(position), turns);
 }
 
-/** The page of `items` that the URL asks for, and its pager. */
+/** The page of `items` that the URL selects, and its pager. */
 export function paginate(items, size = PAGE_SIZE) {
   const pages = Math.max(1, Math.ceil(items.length / size));
   const page = Math.min(Math.max(1, parseInt(route.filters.page) || 1), pages);

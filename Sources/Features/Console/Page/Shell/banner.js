@@ -1,4 +1,4 @@
-// What is wrong and what to do about it, on top of every view.
+// The banner above every view, which lists current problems and how to fix them.
 
 import { element } from "../Parts/dom.js";
 import { duration, prose } from "../Parts/format.js";
@@ -14,7 +14,7 @@ import { subscribersLink } from "../Views/callbacks.js";
 const TRAFFIC_CONCERNS = ["quota-exceeded", "calls-failing"];
 const WRONG_SECRET_ERRCODES = [40001, 40125];
 
-/** Gravest first, and never empty. */
+/** Returns at least one concern, the most serious first. */
 export function currentConcerns() {
   if (statusError) return [lostContact()];
   if (status.problems.length > 0) return status.problems;
@@ -23,15 +23,15 @@ export function currentConcerns() {
 
 function lostContact() {
   if (statusError.answer.isBlocked) return { level: "critical", summary: statusError.message };
-  const silence = t(`Lost contact with ${location.host}`, `无法连接 ${location.host}`);
+  const unreachable = t(`Cannot connect to ${location.host}`, `无法连接 ${location.host}`);
   const advice = t(
     "Check your network and run `systemctl status wxkeeper` on the node, or open another node. Reconnecting…",
-    "请检查网络，并在节点上执行 `systemctl status wxkeeper`，或改用其他节点的地址。页面会自动重连。",
+    "请检查网络，并在节点上执行 `systemctl status wxkeeper`，或改用其他节点的地址。控制台会自动重连。",
   );
-  return { level: "critical", summary: statusError.status ? statusError.message : silence, advice };
+  return { level: "critical", summary: statusError.status ? statusError.message : unreachable, advice };
 }
 
-/** The gravest concern is spelled out; the others open on demand, so that the view stays in sight. */
+/** Expands only the most serious concern, so that the view stays visible. */
 export function banner() {
   const [gravest, ...others] = currentConcerns();
   const headline = element("h2", { "aria-live": "polite" }, prose(gravest.summary));
@@ -90,11 +90,9 @@ function secretButton(app) {
 }
 
 function trafficLinks({ appid }, concern) {
-  const isQuota = concern.code === "quota-exceeded" && concern.level === "critical";
-  const usage = isQuota ? t("Who used it up", "谁用完了额度") : t("Who is calling", "谁在调用");
   const calls = callsHref({ appid, failed: true });
   return [
-    element("a.button", { href: href("apps", appid) }, usage),
+    element("a.button", { href: href("apps", appid) }, t("Usage by client", "查看各客户端用量")),
     element("a.button", { href: calls }, t("Failed calls", "查看失败的调用")),
   ];
 }
@@ -109,7 +107,7 @@ function consequence(app, concernCode) {
     return t("cannot call WeChat through that node.", "经该节点转发的请求被微信拒绝。");
   }
   if (app.state === "failing" || concernCode === "classic-expiring") {
-    return t(`still has a ${noun} for ${left}.`, `当前 ${noun} 还剩 ${left}。`);
+    return t(`has a ${noun} that expires in ${left}.`, `当前 ${noun} 还剩 ${left}。`);
   }
   if (concernCode.startsWith("external-rotation") && app.state === "healthy") {
     return t("has a new token, but this can happen again.", "已重新获取 token，但随时可能再被顶掉。");

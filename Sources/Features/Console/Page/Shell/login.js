@@ -1,4 +1,4 @@
-// Logging in and out. The session is a cookie that scripts cannot read, and the key is not kept.
+// Logging in and out. The session is a cookie that scripts cannot read, and the key is never stored.
 
 import { dialog, showOutcome } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -9,14 +9,14 @@ import { forgetResources, request, RequestError } from "../Parts/requests.js";
 import { clearStatus, status, statusError } from "../Parts/status.js";
 import { brand, languageButton, notice, small } from "../Parts/widgets.js";
 
-/** Null while there is a session; otherwise the form's state, `{ message, isBusy }`. */
+/** The login form's state, `{ message, isBusy }`, or null while the user is logged in. */
 export let login = null;
 
 /** Switches to the login form if the node rejected the latest status request. */
 export function checkSession() {
   if (!statusError || statusError.answer.isBlocked) return;
   if (statusError.status === 401) {
-    requireLogin(status && t("Your session has ended. Log in again.", "登录已失效，请重新登录。"));
+    requireLogin(status && t("Your session has expired. Log in again.", "登录已失效，请重新登录。"));
   } else if (statusError.status === 403) {
     requireLogin(statusError.message);
   }
@@ -27,7 +27,7 @@ function requireLogin(message) {
   login = { message };
   clearStatus();
   forgetResources();
-  // Whoever has just rotated their own key needs the new one to log in again.
+  // A user who has just rotated their own key needs the new one to log in again.
   if (!dialog.querySelector("#new-key")) dialog.close();
   draw();
   document.querySelector("#key").focus();
@@ -43,14 +43,14 @@ export function loginView() {
     "aria-describedby": "login-notes",
   });
   const hint = t(
-    "The admin key, or another with the right observe. After `wxkeeper init`, it is in the file admin.key.",
+    "Use the admin key, which `wxkeeper init` saves in admin.key, or any key with the observe permission.",
     "管理员密钥，或其他有 observe 权限的密钥。`wxkeeper init` 生成的管理员密钥在 admin.key 文件里。",
   );
   const form = element(
     "form.card",
     { onsubmit: logIn, "aria-busy": login.isBusy && "true" },
     element("h1", { tabindex: -1 }, t("Log in", "登录")),
-    // Password managers file a password under a user name.
+    // Password managers need a user name to save a password.
     element("input", { name: "username", autocomplete: "username", value: "wxkeeper", hidden: true }),
     element("div.field", element("label", { for: "key" }, t("Key", "密钥")), keyInput, small(prose(hint))),
     element("div", { id: "login-notes", role: "alert" }, login.message && notice("critical", prose(login.message))),
@@ -75,14 +75,14 @@ async function logIn(event) {
   draw();
 }
 
-/** Without this, a browser that drops the cookie would return to an empty form and say nothing. */
+/** Detects a dropped cookie, which would otherwise bring back the login form with no explanation. */
 async function confirmSession() {
   try {
     await request("GET", "status?limit=1");
   } catch (error) {
     if (error.status !== 401) throw error;
     throw new RequestError(t(
-      "The key is right, but the session was lost. Allow cookies, here and at the load balancer.",
+      "The key is valid, but the session was not saved. Allow cookies in your browser and on the load balancer.",
       "密钥正确，但登录状态没有保存。请确认浏览器和负载均衡没有禁用 Cookie。",
     ));
   }
@@ -93,6 +93,6 @@ export async function logOut() {
     await request("POST", "logout", {});
     requireLogin();
   } catch (error) {
-    showOutcome(t("You are still logged in", "退出失败"), prose(error.message));
+    showOutcome(t("Could not log out", "退出失败"), prose(error.message));
   }
 }

@@ -1,7 +1,7 @@
-// The frame around the views, and the loop that draws them.
+// The console's entry point: the layout around the views, and the render loop.
 //
-// A view is a function from the URL and the node's answers to elements. Whenever something may have changed, `draw`
-// builds the whole page anew and patches the document with it.
+// A view is a function from the URL and the node's responses to elements. Whenever something may have changed, the
+// console rebuilds all elements and patches the differences into the document.
 
 import { element, patch } from "../Parts/dom.js";
 import { clock } from "../Parts/format.js";
@@ -22,7 +22,7 @@ import { checkSession, login, loginView, logOut } from "./login.js";
 
 const TICK_MS = 1000;
 
-/** `icon` is an SVG path in a square of 16. */
+/** `icon` is an SVG path on a 16 × 16 grid. */
 function views() {
   return [
     { name: "overview", title: t("Overview", "概览"), list: overviewView, icon: "M3 14V8M8 14V2M13 14V6" },
@@ -74,19 +74,19 @@ function frame() {
   const content = viewContent(view);
   const key = `${view.name}/${route.id}`;
   return [
-    button(t("Skip to the content", "跳到正文"), focusView, "skip"),
+    button(t("Skip to content", "跳到正文"), focusView, "skip"),
     sidebar(view),
     element("main", banner(), element(statusError ? "div.view.outdated" : "div.view", { key }, content), footer()),
   ];
 }
 
-/** A view that cannot be drawn must not freeze the banner, which would go on saying what was true before. */
+/** Catches a view's errors, which would otherwise stop rendering and leave a stale banner on the screen. */
 function viewContent(view) {
   try {
     return route.id && view.detail ? view.detail(route.id) : view.list();
   } catch (error) {
     console.error(error);
-    return notice("critical", t(`This view failed (${error}). Reload the page.`, `页面出错（${error}），请刷新后重试。`));
+    return notice("critical", t(`Cannot show this view (${error}). Reload the page.`, `页面出错（${error}），请刷新后重试。`));
   }
 }
 
@@ -111,7 +111,7 @@ function footer() {
   return element("footer", small(t(`Node ${node} · updated ${time}`, `节点 ${node} · 更新于 ${time}`)), links);
 }
 
-/** Drawing is what polls, so a hidden tab costs the node nothing. Its title must not go on saying that all is well. */
+/** Rendering drives polling. A hidden tab does neither, so remove the health indicator from its title. */
 function tick() {
   if (document.hidden) {
     document.title = `wxkeeper ${status?.cluster ?? ""}`;

@@ -14,17 +14,17 @@ import { button } from "../Parts/widgets.js";
 
 function secretField(label) {
   const hint = t(
-    "It is tried at WeChat first, without replacing any token, and never shown again.",
+    "Verified with WeChat before it is saved, without affecting existing tokens. It will not be shown again.",
     "保存前会先向微信校验，不影响现有 token；保存后不再显示。",
   );
-  // Without "new-password", a password manager would fill in the key of this console.
+  // Without "new-password", a password manager would fill in the console's login key.
   return textField("secret", label, hint, { type: "password", autocomplete: "new-password" });
 }
 
 export function showAddApp() {
   const tokenTypes = [
     ["stable", t("Stable", "稳定版"), t("Recommended", "推荐")],
-    ["classic", t("Classic", "普通版"), t("Ends tokens that others fetched", "会顶掉其他程序获取的 token")],
+    ["classic", t("Classic", "普通版"), t("Invalidates other programs' tokens", "会顶掉其他程序获取的 token")],
   ];
   const tickets = ["jsapi", "wx_card", "agent_config"].map(name => [name, name]);
   showForm({
@@ -32,12 +32,12 @@ export function showAddApp() {
     verb: t("Add app", "添加"),
     content: [
       choiceField("radio", "kind", t("Kind", "类型"), Object.entries(appKinds()), ["official-account"]),
-      textField("appid", "AppID", t("For WeCom, any name you choose.", "企业微信应用自己起一个名字即可。")),
+      textField("appid", "AppID", t("For WeCom, any name you choose.", "企业微信应用可填写自定义名称。")),
       textField("corpid", t("Corp ID", "企业 ID")),
       secretField("AppSecret"),
       textField("name", t("Name (optional)", "名称（选填）"), t("Shown here and in alarms.", "显示在控制台和告警里。")),
       choiceField("radio", "api", t("Token type", "token 类型"), tokenTypes, ["stable"]),
-      choiceField("checkbox", "tickets", t("Tickets to keep as well", "同时维护的 ticket"), tickets, []),
+      choiceField("checkbox", "tickets", t("Tickets to manage", "同时维护的 ticket"), tickets, []),
     ],
     onChange: showFieldsOfKind,
     submit: addApp,
@@ -68,7 +68,7 @@ async function addApp(values, isForced) {
   const app = await addEntry(adminPath("apps", appid, isForced), "appid", body);
   location.hash = href("apps", appid);
   showOutcome(t(`Added ${appLabel(app)}`, `已添加 ${appLabel(app)}`), t(
-    "Clients that have all apps can use it now. Give it to others under Clients.",
+    "Clients with access to all apps can use it now. To grant other clients access, go to Clients.",
     "可访问全部应用的客户端现在就能使用；其他客户端请到“客户端”页面授权。",
   ), app.pending);
 }
@@ -77,8 +77,8 @@ export function showChangeSecret(app) {
   async function submit(values, isForced) {
     const body = { secret: values.get("secret").trim() };
     const { pending } = await request("PUT", adminPath("apps", app.appid, isForced), body, { "If-Match": "*" });
-    const text = t("Programs need no change.", "业务程序不需要任何改动。");
-    showOutcome(t("The secret is changed", "AppSecret 已更换"), text, pending);
+    const text = t("Your programs need no changes.", "业务程序不需要任何改动。");
+    showOutcome(t("Secret changed", "AppSecret 已更换"), text, pending);
   }
   showForm({
     title: t(`Change the secret of ${appLabel(app)}`, `更换 ${appLabel(app)} 的 AppSecret`),
@@ -92,7 +92,7 @@ export function showRemoveApp(app) {
   async function submit(values, isForced) {
     const { pending } = await request("DELETE", adminPath("apps", app.appid, isForced));
     location.hash = href("apps");
-    const text = t("Its token is no longer served or renewed.", "它的 token 不再提供，也不再刷新。");
+    const text = t("Its token is no longer served or refreshed.", "已停止提供和刷新该应用的 token。");
     showOutcome(t(`Removed ${appLabel(app)}`, `已删除 ${appLabel(app)}`), text, pending);
   }
   showForm({
@@ -100,7 +100,7 @@ export function showRemoveApp(app) {
     verb: t("Remove", "删除"),
     isDangerous: true,
     content: element("p", t(
-      "Programs that use this app will fail at once. To add it again, you will need its AppSecret.",
+      "Programs that use this app will fail immediately. To add it again, you will need its AppSecret.",
       "使用该应用的程序会立即报错。重新添加时需要再次填写 AppSecret。",
     )),
     submit,
@@ -118,7 +118,7 @@ function showRefresh(app, verb) {
     const answer = await request("POST", "operate/refresh", { appid: app.appid });
     const left = duration(answer.expires_in);
     const title = answer.refreshed
-      ? t("The token is refreshed", "token 已刷新")
+      ? t("Token refreshed", "token 已刷新")
       : t("WeChat returned the same token", "微信返回的仍是原来的 token");
     showOutcome(title, t(`It is valid for ${left}.`, `有效期还剩 ${left}。`));
   }

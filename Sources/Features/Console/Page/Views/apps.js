@@ -1,4 +1,4 @@
-// The list of apps, and one app. The node searches, sorts and pages, since there may be 20 000.
+// The app list and an app's details. The node searches, sorts and paginates, because there may be 20 000 apps.
 
 import { adminPath } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -24,12 +24,12 @@ function tokenTypeName(credential) {
   return names[credential.type] ?? t("WeCom token", "企业微信 token");
 }
 
-/** The tone and the words for the worst that is true of a token or ticket. */
+/** The tone and label for the most serious problem of a token or ticket. */
 function credentialState({ appid, state }) {
   if (state === "missing") return ["critical", t("Unavailable", "不可用")];
-  if (state === "failing") return ["warning", t("Renewal failing", "刷新失败")];
+  if (state === "failing") return ["warning", t("Refresh failing", "刷新失败")];
   if (state === "in-doubt") return ["warning", t("In doubt", "待确认")];
-  if (concernsAbout(appid, "address-rejected").length > 0) return ["critical", t("Calls refused", "调用被拒")];
+  if (concernsAbout(appid, "address-rejected").length > 0) return ["critical", t("Calls rejected", "调用被拒")];
   const [quota] = concernsAbout(appid, "quota-exceeded");
   if (quota) return [quota.level, quotaState(quota)];
   if (concernsAbout(appid, "calls-failing").length > 0) return ["critical", t("Calls failing", "调用失败")];
@@ -54,7 +54,7 @@ export function appsView() {
   const orders = [
     ["", t("Problems first", "异常优先")],
     ["expiry", t("Expiring first", "最先过期")],
-    ["rotations", t("Most renewed", "刷新最多")],
+    ["rotations", t("Most refreshed", "刷新最多")],
     ["appid", t("By appid", "按 appid")],
   ];
   const toolbar = element(
@@ -62,7 +62,7 @@ export function appsView() {
     textFilter("search", t("Name, appid or errcode", "名称、appid 或 errcode"), "grow"),
     choiceFilter("sort", t("Sort", "排序"), orders),
   );
-  const subtitle = t("The WeChat accounts whose tokens are kept here.", "已托管的公众号、小程序和企业微信应用。");
+  const subtitle = t("The WeChat accounts whose tokens wxkeeper manages.", "已托管的公众号、小程序和企业微信应用。");
   return [
     viewHeader(t("Apps", "应用"), subtitle, canChange() && button(t("Add app", "添加应用"), showAddApp, "primary")),
     card("apps", null, null, toolbar, loaded(resource("apps", path, 4000), appTable)),
@@ -72,14 +72,14 @@ export function appsView() {
 
 function appTable({ apps, listing }) {
   if (listing.total === 0) return empty(t("No apps yet.", "还没有应用。"));
-  if (listing.found === 0) return empty(t("No app matches.", "没有匹配的应用。"));
+  if (listing.found === 0) return empty(t("No matching apps.", "没有匹配的应用。"));
   rememberNames(apps);
   const columns = [
     { title: t("App", "应用"), cell: appNameCell, style: "wide" },
     { title: t("Status", "状态"), cell: stateCell },
     { title: t("Kind", "类型"), cell: app => [appKinds()[app.kind], small(tokenTypeName(app))] },
     { title: t("Time left", "剩余时间"), cell: timeLeftCell },
-    { title: t("Renewals today", "今日刷新次数"), cell: app => app.rotations_today, style: "figure" },
+    { title: t("Refreshes today", "今日刷新次数"), cell: app => app.rotations_today, style: "figure" },
   ];
   return [table(apps, app => app.appid, columns), pager(listing)];
 }
@@ -123,7 +123,7 @@ function tokenTable(found, appid) {
     { title: t("Type", "类型"), cell: tokenTypeCell, style: "wide" },
     { title: t("Status", "状态"), cell: stateCell },
     { title: t("Time left", "剩余时间"), cell: timeLeftCell },
-    { title: t("Renewals today", "今日刷新次数"), cell: credential => credential.rotations_today },
+    { title: t("Refreshes today", "今日刷新次数"), cell: credential => credential.rotations_today },
     { cell: refreshButton, style: "figure" },
   ];
   return [failure && notice("warning", prose(failure.summary)), table(credentials, row => row.appid, columns)];
@@ -141,7 +141,7 @@ function appFacts(app) {
     [t("Tickets", "ticket"), enumerate(app.tickets ?? []) || t("None", "无")],
     [t("JS-SDK domains", "JS 安全域名"), app["js-domains"] && enumerate(app["js-domains"])],
     [t("Drop-in paths", "兼容接口"), app["drop-in"] && t("Accept the AppSecret too", "也接受 AppSecret")],
-    [t("Mirrors in Redis", "Redis 镜像"), app.publish && enumerate(app.publish.flatMap(mirrorNames))],
+    [t("Redis mirrors", "Redis 镜像"), app.publish && enumerate(app.publish.flatMap(mirrorNames))],
     sourceFact(app),
   );
   return [list, whereToChange(app, "apps")];

@@ -1,4 +1,4 @@
-// An app's callback: its keys and its subscribers.
+// An app's callback settings, and the forms for its keys and subscribers.
 
 import { adminPath, choiceField, showField, showForm, showOutcome, textField, typedList } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -54,13 +54,13 @@ function typedFields(values, ...names) {
   return Object.fromEntries(names.map(name => [name, values.get(name).trim()]).filter(([, text]) => text));
 }
 
-/** Changes the app's `callback`, unless somebody else has changed the app since it was shown. */
+/** Updates the app's `callback`. Fails if the app has changed since it was loaded. */
 async function putCallback(app, callback, title) {
   try {
     const { pending } = await request("PUT", adminPath("apps", app.appid), { callback }, { "If-Match": app.version });
     showOutcome(title, t("This takes effect with the next push.", "从下一条推送开始生效。"), pending);
   } catch (error) {
-    // The fields have the names of the innermost keys.
+    // Form fields are named after the last component of the key.
     for (const problem of error.answer?.problems ?? []) {
       problem.key = problem.key?.replace(/^callback\.(subscribers\[\d+\]\.)?/, "");
     }
@@ -77,13 +77,13 @@ function showSetCallback(app) {
   function submit(values) {
     const keys = typedFields(values, "token", "aes-key");
     const mode = values.get("mode") === "plain" ? { mode: "plain", "aes-key": null } : { mode: null };
-    return putCallback(app, { ...keys, ...mode }, t("The keys are set", "密钥已保存"));
+    return putCallback(app, { ...keys, ...mode }, t("Keys saved", "密钥已保存"));
   }
   showForm({
-    title: t(`Callback keys of ${appLabel(app)}`, `${appLabel(app)} 的回调密钥`),
+    title: t(`Callback keys for ${appLabel(app)}`, `${appLabel(app)} 的回调密钥`),
     verb: t("Save", "保存"),
     content: [
-      callbackKeyFields(t("As in WeChat's console. It is never shown again.", "与微信后台一致，保存后不再显示。")),
+      callbackKeyFields(t("Copy it from WeChat's console. It will not be shown again.", "与微信后台一致，保存后不再显示。")),
       modeField(app, modes, app.callback?.mode ?? "safe"),
     ],
     onChange: form => showField(form, "aes-key", !isPlainChosen(form)),
@@ -93,11 +93,12 @@ function showSetCallback(app) {
 
 function showAddSubscriber(app) {
   const ids = app.callback.subscribers.map(subscriber => subscriber.id);
-  const ways = [["url", t("Post to its URL", "推送到 URL")], ["client", t("It fetches them", "主动拉取")]];
+  const urlHint = t("Use an IP address, such as http://10.0.0.21/wechat", "请用 IP 地址，如 http://10.0.0.21/wechat");
+  const deliveries = [["url", t("Push to a URL", "推送到 URL")], ["client", t("Pull", "主动拉取")]];
   const replies = [
     ["false", t("No", "不回复")],
-    ["true", t("Yes", "回复"), t("If it is late, WeChat gets success", "超时则向微信返回 success")],
-    ["only", t("Reply only", "仅透传回复"), t("No queue; it sees every attempt", "不排队，每次重试都转发")],
+    ["true", t("Yes", "回复"), t("On timeout, WeChat gets “success”", "超时则向微信返回 success")],
+    ["only", t("Reply only", "仅透传回复"), t("Forwards every attempt without queuing", "不排队，每次重试都转发")],
   ];
   const modes = [
     ["safe", t("Safe", "安全模式")],
@@ -105,14 +106,14 @@ function showAddSubscriber(app) {
   ];
 
   function onChange(form) {
-    const hasURL = form.elements.way.value === "url";
+    const hasURL = form.elements.delivery.value === "url";
     showField(form, "url", hasURL);
     showField(form, "replies", hasURL);
     showField(form, "client", !hasURL);
     showField(form, "aes-key", !isPlainChosen(form));
   }
   function submit(values) {
-    const destination = values.get("way") === "url" ? ["url", "replies"] : ["client"];
+    const destination = values.get("delivery") === "url" ? ["url", "replies"] : ["client"];
     const keys = values.get("mode") === "plain" ? ["token"] : ["token", "aes-key"];
     const subscriber = typedFields(values, "id", ...keys, ...destination);
     // A subscriber without a `mode` follows its app, so we save the choice whenever either is in plain mode.
@@ -121,19 +122,19 @@ function showAddSubscriber(app) {
     subscriber.token ??= null;
     subscriber.types = typedList(values.get("types")) ?? undefined;
     const others = ids.filter(id => id !== subscriber.id);
-    return putCallback(app, { subscribers: [...others, subscriber] }, t("The subscriber is added", "订阅方已添加"));
+    return putCallback(app, { subscribers: [...others, subscriber] }, t("Subscriber added", "订阅方已添加"));
   }
   showForm({
     title: t(`Add a subscriber to ${appLabel(app)}`, `为 ${appLabel(app)} 添加订阅方`),
     verb: t("Add subscriber", "添加"),
     content: [
       textField("id", t("Name", "名称"), t("This replaces a subscriber of the same name.", "同名的订阅方会被替换。")),
-      choiceField("radio", "way", t("How it gets events", "接收方式"), ways, ["url"]),
-      textField("url", "URL", t("With an IP address, as in http://10.0.0.21/wechat", "请用 IP 地址，如 http://10.0.0.21/wechat")),
-      choiceField("radio", "replies", t("Does it reply to WeChat?", "是否回复微信"), replies, ["false"]),
+      choiceField("radio", "delivery", t("Delivery", "接收方式"), deliveries, ["url"]),
+      textField("url", "URL", urlHint),
+      choiceField("radio", "replies", t("Replies to WeChat", "是否回复微信"), replies, ["false"]),
       textField("client", t("Client", "客户端"), t("It needs the listen permission.", "需要有 listen 权限。")),
       textField("types", t("Types (optional)", "类型（选填）"), t("Such as text, subscribe", "如 text、subscribe")),
-      callbackKeyFields(t("Optional: the program's own. By default, the app's.", "选填。填写程序中配置的值，留空则沿用应用的配置。")),
+      callbackKeyFields(t("Only if the program's differs from the app's.", "选填。填写程序中配置的值，留空则沿用应用的配置。")),
       modeField(app, modes, app.callback.mode),
     ],
     onChange,
@@ -148,9 +149,9 @@ function showRemoveSubscriber(app, id) {
     verb: t("Unsubscribe", "取消订阅"),
     isDangerous: true,
     content: element("p", t(
-      "It gets no more events. Those that are waiting are kept for three days, in case you add it again.",
-      "它将不再收到事件。已积压的事件保留三天，重新添加后会继续投递。",
+      "It will receive no more events. Its backlog is kept for three days, in case you add it again.",
+      "该订阅方将不再收到事件。已积压的事件保留三天，重新添加后会继续投递。",
     )),
-    submit: () => putCallback(app, { subscribers: others }, t("The subscriber is removed", "订阅方已删除")),
+    submit: () => putCallback(app, { subscribers: others }, t("Subscriber removed", "订阅方已删除")),
   });
 }

@@ -1,4 +1,4 @@
-// Who gets WeChat's callbacks and how far behind each is, and the last events without their content.
+// The subscribers with their backlogs, and recent events without their content.
 
 import { showForm, showOutcome } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -18,7 +18,7 @@ const INBOX_CONCERNS = ["events-waiting", "events-lost", "replies-failing", "inb
 
 export function callbacksView() {
   const inbox = resource("inbox", "inbox", 1900);
-  const subtitle = t("WeChat's pushes are stored first, then passed on.", "微信的推送先保存，再投递给各订阅方。");
+  const subtitle = t("Events from WeChat are stored, then delivered to subscribers.", "微信的推送先保存，再投递给各订阅方。");
   return [
     viewHeader(t("Callbacks", "回调"), subtitle),
     card("subscribers", t("Subscribers", "订阅方"), inboxUsage(inbox.data), loaded(inbox, subscriberTable)),
@@ -56,7 +56,7 @@ function subscriberTable({ subscribers, error, spooled }) {
     { cell: row => !error && backlogButtons(row), style: "wide" },
   ];
   const spoolNote = t(
-    `Events that Redis does not have: ${number(spooled)}. Each exists only on the disk of the node that received it.`,
+    `Events not in Redis: ${number(spooled)}. Each exists only on the disk of the node that received it.`,
     `有 ${spooled} 个事件不在 Redis 里，只保存在接收它的节点的磁盘上。`,
   );
   const errorNote = t(" Events on other nodes are not shown.", "其他节点上的事件暂时无法显示。");
@@ -71,9 +71,9 @@ function subscriberTable({ subscribers, error, spooled }) {
 export function subscriberCell({ id, url, client, replies, types = [], removed }) {
   if (removed) return [element("b", id), " ", badge("", t("removed", "已删除"))];
   const role = { true: t("replies", "负责回复"), only: t("reply only", "仅透传回复") }[replies];
-  const place = url ? code(url) : [t("Fetched by ", "拉取方："), link(href("clients", client), client)];
+  const destination = url ? code(url) : [t("Pulled by ", "拉取方："), link(href("clients", client), client)];
   const filter = types.length > 0 && small(enumerate(types));
-  return [element("b", id), " ", role && badge("accent", role), small(place), filter];
+  return [element("b", id), " ", role && badge("accent", role), small(destination), filter];
 }
 
 function backlogCell({ backlog, oldest_at: oldestAt, lost }) {
@@ -83,7 +83,7 @@ function backlogCell({ backlog, oldest_at: oldestAt, lost }) {
   return [badge(isLate ? "critical" : "warning", number(backlog)), losses];
 }
 
-/** The advice is of use only while events are waiting, or the error is recent. */
+/** Shows the advice only while there is a backlog or the error is recent. */
 function lastErrorCell({ last_error: error, backlog, problem }) {
   if (problem) return element("span.failed", prose(problem));
   if (!error) return "–";
@@ -101,7 +101,7 @@ function backlogButtons(row) {
 
 function recentEventTable({ recent, error }) {
   if (recent.length === 0 && error) return empty(t("Recent events cannot be read right now.", "暂时无法读取。"));
-  if (recent.length === 0) return empty(t("No event has been stored yet.", "还没有保存过事件。"));
+  if (recent.length === 0) return empty(t("No events yet.", "暂无事件。"));
   return table(recent.slice(0, RECENT_EVENT_COUNT), event => `${event.id} ${event.received_at}`, [
     { title: t("Event", "事件"), cell: event => [element("b", event.type), small("id ", code(event.id))], style: "wide" },
     { title: t("App", "应用"), cell: event => appLink(event.appid) },
@@ -112,14 +112,14 @@ function recentEventTable({ recent, error }) {
 function showRetryEvents({ appid, id }) {
   async function submit() {
     await request("POST", "operate/events/retry", { appid, subscriber: id });
-    showOutcome(t("Retry scheduled", "已安排重试"), t("Watch the backlog go down.", "请留意积压数量是否下降。"));
+    showOutcome(t("Retry scheduled", "已安排重试"), t("Check that the backlog shrinks.", "请留意积压数量是否下降。"));
   }
   showForm({
-    title: t(`Retry the events of ${id} now?`, `立即重试 ${id} 积压的事件？`),
+    title: t(`Retry delivery to ${id} now?`, `立即重试 ${id} 积压的事件？`),
     verb: t("Retry now", "立即重试"),
     content: element("p", t(
-      "Events that it has fetched and not yet acknowledged come again too.",
-      "已经取走但尚未确认的事件也会再次投递。",
+      "Events that were pulled but not acknowledged will also be redelivered.",
+      "已拉取但尚未确认的事件也会再次投递。",
     )),
     submit,
   });
@@ -129,18 +129,18 @@ function showDiscardEvents({ appid, id, corpid }) {
   async function submit() {
     const { discarded, pending } = await request("POST", "operate/events/discard", { appid, subscriber: id, corpid });
     const text = t(`Events discarded: ${number(discarded)}.`, `共丢弃 ${discarded} 个事件。`);
-    if (pending.length === 0) return showOutcome(t("The backlog is gone", "积压已清空"), text);
+    if (pending.length === 0) return showOutcome(t("Backlog discarded", "积压已清空"), text);
     showOutcome(t("Some nodes did not respond", "部分节点没有响应"), text + t(
       ` Events on these nodes will be delivered when they return: ${pending.join(", ")}.`,
       `节点 ${pending.join("、")} 恢复后，它们保存的事件仍会投递。`,
     ));
   }
   showForm({
-    title: t(`Discard all waiting events of ${id}?`, `丢弃 ${id} 积压的全部事件？`),
+    title: t(`Discard all pending events for ${id}?`, `丢弃 ${id} 积压的全部事件？`),
     verb: t("Discard", "清空积压"),
     isDangerous: true,
     content: element("p", t(
-      "WeChat does not send them again. Other subscribers keep theirs.",
+      "WeChat will not send them again. Other subscribers are not affected.",
       "微信不会再次推送这些事件。其他订阅方不受影响。",
     )),
     submit,

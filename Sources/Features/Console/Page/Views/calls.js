@@ -1,4 +1,4 @@
-// The log of gateway calls and logins, with what their errors mean.
+// The log of gateway calls and logins, with explanations of their errors.
 
 import { element } from "../Parts/dom.js";
 import { clock, number, prose } from "../Parts/format.js";
@@ -31,7 +31,7 @@ export function callsView() {
     textFilter("errcode", "errcode", "short"),
     choiceFilter("failed", t("Result", "结果"), outcomes),
   );
-  const subtitle = t("Gateway calls and logins at every node, newest first.", "所有节点上的网关调用和用户登录，按时间倒序。");
+  const subtitle = t("Gateway calls and logins on all nodes, newest first.", "所有节点上的网关调用和用户登录，按时间倒序。");
   const pauseText = isPaused ? t("Resume updates", "恢复自动刷新") : t("Pause updates", "暂停自动刷新");
   return [
     viewHeader(
@@ -62,7 +62,7 @@ function callList({ calls, explanations }, limit, isFiltered) {
     { title: t("Path and rid", "接口和 rid"), cell: callPathCell, style: "wide" },
     { title: t("Client", "客户端"), cell: call => clientLink(call.client) },
     { title: t("App", "应用"), cell: call => appLink(call.appid) },
-    { title: t("Took", "耗时"), cell: call => `${number(call.ms)} ms`, style: "figure" },
+    { title: t("Duration", "耗时"), cell: call => `${number(call.ms)} ms`, style: "figure" },
   ];
   const key = call => [call.at, call.node, call.client, call.path, call.rid, call.ms].join(" ");
   return [failureExplanations(calls, explanations), table(calls, key, columns), moreCalls(calls.length, limit)];
@@ -71,12 +71,12 @@ function callList({ calls, explanations }, limit, isFiltered) {
 function noCallsText(isFiltered) {
   if (isFiltered) {
     return t(
-      "No call matches. The last 10,000 calls and 10,000 failures are kept, but none sent straight to WeChat.",
+      "No matching calls. The log keeps the last 10,000 calls and 10,000 failures, but not direct calls to WeChat.",
       "没有匹配的调用。这里保留最近 10000 次调用和最近 10000 次失败；直接发给微信的请求不在其中。",
     );
   }
   return t(
-    "No calls yet. Calls through the gateway and logins appear here; reads of tokens are only counted.",
+    "No calls yet. Calls through the gateway and logins appear here. Token reads are only counted.",
     "还没有调用记录。网关调用和用户登录会显示在这里，读取 token 只计入用量。",
   );
 }
@@ -106,7 +106,7 @@ function failureExplanations(calls, explanations = {}) {
   return element(
     "div",
     { id: "explanations" },
-    element("h2", t("Why they failed", "失败原因")),
+    element("h2", t("Failure reasons", "失败原因")),
     items,
     rest.length > 0 && element("details", element("summary", more), rest),
   );
@@ -115,10 +115,10 @@ function failureExplanations(calls, explanations = {}) {
 function explanationItem(call, explanations) {
   const name = failureCode(call);
   const unknown = t(
-    "wxkeeper has no explanation for this. Look it up in WeChat's documentation of that path.",
+    "No description is available. Look up this code in WeChat's documentation for the API.",
     "暂无说明，请查阅微信文档中该接口的返回码。",
   );
-  const own = t("This failed in wxkeeper; the caller was told why.", "调用在 wxkeeper 内失败，原因见调用方收到的 errmsg。");
+  const own = t("The call failed in wxkeeper. See the errmsg in its response.", "调用在 wxkeeper 内失败，原因见调用方收到的 errmsg。");
   const explanation = explanations[name] ?? (call.error ? own : unknown);
   const label = badge("critical", name);
   const filter = call.errcode ? link(hrefWith({ errcode: call.errcode }), label) : label;
@@ -127,7 +127,7 @@ function explanationItem(call, explanations) {
 
 function moreCalls(count, limit) {
   if (count < limit) return null;
-  const shown = small(t(`The newest ${count}. Filter to find older ones.`, `已显示最近 ${count} 条，更早的记录请用筛选查找。`));
+  const shown = small(t(`Showing the latest ${count}. Filter for older calls.`, `已显示最近 ${count} 条，更早的记录请用筛选查找。`));
   const showMore = () => setFilters({ limit: Math.min(limit * 2, MAX_CALLS) });
   return element("div.card-footer", shown, limit < MAX_CALLS && button(t("Show more", "显示更多"), showMore));
 }

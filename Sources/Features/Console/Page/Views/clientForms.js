@@ -39,7 +39,7 @@ export function showEditClient(client) {
   async function submit(values, isForced) {
     const path = adminPath("clients", client.id, isForced);
     const settings = clientSettings(values);
-    // The form shows the default limits too. Sending them back would put a change of limits into the history.
+    // The form shows the default limits too. Sending them back would record a spurious change in the history.
     const keepsLimits = LIMIT_NAMES.every(name => settings.limits[name] === (client.limits[name] ?? null));
     if (keepsLimits) delete settings.limits;
     const { pending } = await request("PUT", path, settings, { "If-Match": `"${client.version}"` });
@@ -55,21 +55,21 @@ export function showEditClient(client) {
 }
 
 function clientFields(client) {
-  const scopes = [["some", t("Only some", "指定应用")], ["all", t("All, also future ones", "全部应用（含以后添加的）")]];
+  const scopes = [["some", t("Selected apps", "指定应用")], ["all", t("All current and future apps", "全部应用（含以后添加的）")]];
   const hasAllApps = client.apps === "all";
   return [
-    choiceField("checkbox", "can", t("Rights", "权限"), clientRights(), client.can),
+    choiceField("checkbox", "can", t("Permissions", "权限"), clientRights(), client.can),
     choiceField("radio", "scope", t("Apps", "可访问的应用"), scopes, [hasAllApps ? "all" : "some"]),
     appsField(hasAllApps ? [] : client.apps),
     restrictionFields(client),
   ];
 }
 
-/** Check boxes if the status lists every app, and otherwise a list to type. */
+/** Shows checkboxes if the status lists every app, and a text field otherwise. */
 function appsField(chosen) {
-  const label = t("Which apps", "选择应用");
+  const label = t("Select apps", "选择应用");
   if (status.listing.pages > 1) {
-    const hint = t("Their appids, separated by commas.", "填写 appid，用逗号分隔。");
+    const hint = t("Enter appids, separated by commas.", "填写 appid，用逗号分隔。");
     return textField("apps", label, hint, { value: chosen.join(", ") });
   }
   const appids = new Set([...status.apps.map(app => ownerOf(app.appid)), ...chosen]);
@@ -89,8 +89,8 @@ function restrictionFields({ calls, from, limits = {} }) {
   const limitFields = LIMIT_NAMES.map(name => {
     return textField(`limits.${name}`, limitLabels[name], null, { value: limits[name], placeholder: "100/s" });
   });
-  const pathsHint = t("Prefixes, separated by commas. Empty allows all.", "路径前缀，用逗号分隔；留空表示不限。");
-  const fromHint = t("Addresses or networks. Empty allows all.", "IP 或网段，用逗号分隔；留空表示不限。");
+  const pathsHint = t("Prefixes, separated by commas. Leave empty to allow all.", "路径前缀，用逗号分隔；留空表示不限。");
+  const fromHint = t("Addresses or networks. Leave empty to allow all.", "IP 或网段，用逗号分隔；留空表示不限。");
   const paths = { value: calls?.join(", "), placeholder: "/cgi-bin/message/" };
   const addresses = { value: from?.join(", "), placeholder: "10.0.0.0/24" };
   return element(
@@ -120,7 +120,7 @@ function clientSettings(values) {
   const apps = values.get("scope") === "all" ? "all" : chosenApps;
   const needsApp = can.some(right => ["read", "refresh", "call", "login", "listen"].includes(right));
   if (needsApp && apps.length === 0) {
-    throw mistakeIn("apps", t("These rights need at least one app.", "所选权限至少需要一个应用。"));
+    throw mistakeIn("apps", t("These permissions require at least one app.", "所选权限至少需要一个应用。"));
   }
 
   const rates = LIMIT_NAMES.map(name => [name, values.get(`limits.${name}`).trim() || null]);
@@ -135,7 +135,7 @@ function clientSettings(values) {
 
 function ownKeyWarning(client) {
   return client.id === status.client && notice("warning", t(
-    "You are logged in as this client. Your session ends with its key.",
+    "You are logged in as this client. You will be logged out when its key expires or is revoked.",
     "你正以这个客户端的身份登录，密钥失效后会自动退出。",
   ));
 }
@@ -143,7 +143,7 @@ function ownKeyWarning(client) {
 export function showRotateKey(client) {
   async function submit(values) {
     const answer = await request("POST", `${adminPath("clients", client.id)}/rotate`, { grace: values.get("grace") });
-    showNewKey(t(`A new key for ${client.id}`, `${client.id} 的新密钥`), answer);
+    showNewKey(t(`New key for ${client.id}`, `${client.id} 的新密钥`), answer);
   }
   const graces = [
     ["0s", t("Now", "立即失效"), t("If it has leaked", "适用于密钥已泄露")],
@@ -153,14 +153,14 @@ export function showRotateKey(client) {
     ["720h", t("In 30 days", "30 天后")],
   ];
   showForm({
-    title: t(`Rotate the key of ${client.id}`, `更换 ${client.id} 的密钥`),
-    verb: t("Make a new key", "生成新密钥"),
+    title: t(`Rotate the key for ${client.id}`, `更换 ${client.id} 的密钥`),
+    verb: t("Generate key", "生成新密钥"),
     content: [
       element("p", t(
-        "Both keys work until the old one ends. This page shows who still uses it.",
-        "旧密钥失效前，新旧密钥都能使用。本页会显示还有哪些程序没换。",
+        "Both keys work until the old one expires. The console shows which programs still use it.",
+        "旧密钥失效前，新旧密钥都能使用。控制台会列出仍在使用旧密钥的程序。",
       )),
-      choiceField("radio", "grace", t("The old key ends", "旧密钥何时失效"), graces, ["24h"]),
+      choiceField("radio", "grace", t("Old key expires", "旧密钥何时失效"), graces, ["24h"]),
       ownKeyWarning(client),
     ],
     submit,
@@ -172,8 +172,8 @@ export function showRevokeClient(client) {
     const { pending } = await request("DELETE", adminPath("clients", client.id, isForced));
     location.hash = href("clients");
     const text = client.source === "file"
-      ? t("It stays listed until you take it out of the configuration file.", "从配置文件中删除之前，它仍会显示在列表里。")
-      : t("Its keys and passes have ended for good.", "它的密钥和通行证已永久失效。");
+      ? t("It stays listed until you remove it from the configuration file.", "从配置文件中删除之前，它仍会显示在列表里。")
+      : t("Its keys and passes are permanently revoked.", "该客户端的密钥和通行证已永久失效。");
     showOutcome(t(`Revoked ${client.id}`, `已吊销 ${client.id}`), text, pending);
   }
   const sighting = lastSighting(client);
@@ -183,8 +183,8 @@ export function showRevokeClient(client) {
     isDangerous: true,
     content: [
       element("p", t(
-        "All its keys and passes stop working at once, at every node. This cannot be undone.",
-        "它的所有密钥和通行证会在全部节点上立即失效，且无法恢复。",
+        "All its keys and passes stop working immediately on every node. This cannot be undone.",
+        "该客户端的所有密钥和通行证会在全部节点上立即失效，且无法恢复。",
       )),
       sighting && element("p", t("Last seen: ", "最近活跃："), ago(sighting.at), " · ", code(sighting.address)),
       ownKeyWarning(client),

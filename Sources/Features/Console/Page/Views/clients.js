@@ -1,4 +1,4 @@
-// The list of clients, and one client.
+// The client list and a client's details.
 
 import { adminPath } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -23,7 +23,7 @@ const MAX_OLD_KEY_NOTES = 5;
 
 function rightBadges(client) {
   const held = clientRights().filter(([right]) => client.can.includes(right));
-  return element("span.tags", held.map(([right, , meaning]) => element("span.tag", { title: meaning }, right)));
+  return element("span.tags", held.map(([, label, title]) => element("span.tag", { title }, label)));
 }
 
 function appsOfClient(client, limit) {
@@ -44,7 +44,7 @@ export function clientsView() {
   ];
   const toolbar = element(
     "div.toolbar",
-    textFilter("search", t("Name, appid, right or address", "名称、appid、权限或来源地址"), "grow"),
+    textFilter("search", t("Name, appid, permission or address", "名称、appid、权限或来源地址"), "grow"),
     choiceFilter("sort", t("Sort", "排序"), orders),
   );
   const subtitle = t("The programs and people that hold a key.", "持有密钥的业务程序和运维人员。");
@@ -59,7 +59,7 @@ export function clientsView() {
 
 function oldKeyNotice(clients) {
   if (clients.some(lacksSightings)) {
-    return notice("warning", t("Who uses which key cannot be read right now.", "暂时无法读取各密钥的使用情况。"));
+    return notice("warning", t("Key usage is temporarily unavailable.", "暂时无法读取各密钥的使用情况。"));
   }
   const behind = clients.filter(client => oldKeyUses(client).length > 0);
   if (behind.length === 0) return null;
@@ -77,8 +77,9 @@ function oldKeyNote(client) {
   const uses = oldKeyUses(client).map(use => {
     return [t(" from ", " 来自 "), code(use.address), t(" (", "（"), ago(use.at), t(")", "）")];
   });
-  const end = keyEnd(oldKeyUses(client)[0].key);
-  return element("p", { key: client.id }, clientLink(client.id), uses, end && small(t("The old key ", "旧密钥："), end));
+  const expiry = keyEnd(oldKeyUses(client)[0].key);
+  const note = expiry && small(t("The old key ", "旧密钥："), expiry);
+  return element("p", { key: client.id }, clientLink(client.id), uses, note);
 }
 
 function clientTable(clients, usage) {
@@ -91,15 +92,16 @@ function clientTable(clients, usage) {
     lastSighting: lastSighting(client),
     usesOldKey: oldKeyUses(client).length > 0,
   }));
-  if (rows.length === 0) return empty(t("No client matches.", "没有匹配的客户端。"));
+  if (rows.length === 0) return empty(t("No matching clients.", "没有匹配的客户端。"));
 
   const { shown, footer } = paginate(rows.sort(compareClients));
+  const usageCell = client => usage ? callsTodayCell(client) : "–";
   const columns = [
     { title: t("Client", "客户端"), cell: clientNameCell, style: "wide" },
-    { title: t("Rights", "权限"), cell: rightBadges },
+    { title: t("Permissions", "权限"), cell: rightBadges },
     { title: t("Apps", "应用"), cell: client => appsOfClient(client, 2) },
     { title: t("Last seen", "最近活跃"), cell: lastSeenCell },
-    { title: t("Calls and reads today", "今日调用和读取"), cell: client => usage ? callsTodayCell(client) : "–", style: "figure" },
+    { title: t("Calls and reads today", "今日调用和读取"), cell: usageCell, style: "figure" },
   ];
   return [table(shown, client => client.id, columns), footer];
 }
@@ -131,7 +133,7 @@ function clientNameCell(client) {
     link(href("clients", client.id), element("b", client.id)),
     " ",
     client.usesOldKey && badge("warning", t("Old key in use", "旧密钥仍在使用")),
-    !hasWorkingKey(client) && badge("", t("No working key", "密钥已失效")),
+    !hasWorkingKey(client) && badge("", t("No valid key", "密钥已失效")),
     client.id === status.client && badge("", t("You", "当前登录")),
   ];
 }
@@ -171,7 +173,7 @@ export function clientView(id) {
 function clientFacts(client) {
   const limits = Object.entries(client.limits ?? {}).map(([name, rate]) => `${name} ${rate}`);
   return facts(
-    [t("Rights", "权限"), rightBadges(client)],
+    [t("Permissions", "权限"), rightBadges(client)],
     [t("Apps", "应用"), appsOfClient(client, 100)],
     [t("Allowed paths", "允许的接口"), client.calls && enumerate(client.calls)],
     [t("Allowed addresses", "允许的来源地址"), client.from ? enumerate(client.from) : t("Any", "不限")],

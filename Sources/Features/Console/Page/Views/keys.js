@@ -1,4 +1,4 @@
-// A client's keys, and who still uses an old one.
+// A client's keys, and the addresses that still use an old one.
 
 import { element } from "../Parts/dom.js";
 import { ago, clock, DAY_MS, duration, MINUTE_MS } from "../Parts/format.js";
@@ -6,14 +6,14 @@ import { t } from "../Parts/language.js";
 import { now } from "../Parts/requests.js";
 import { badge, code, small, table } from "../Parts/widgets.js";
 
-/** An address counts as moved once it has used the new key for this long without the old: programs may share it. */
+/** Programs may share an address, so it counts as migrated only after using just the new key for this long. */
 const MOVED_AFTER_MS = MINUTE_MS;
 
 export function hasWorkingKey(client) {
   return client.keys.some(key => key.state !== "expired");
 }
 
-/** While Redis is away, `seen` is missing, which is not the same as a key that nobody uses. */
+/** `seen` is missing while Redis is unavailable, which does not mean that the key is unused. */
 export function sightingsOf(key) {
   return key.seen ?? [];
 }
@@ -31,7 +31,7 @@ export function lastSighting(client) {
   return sightings.sort((one, other) => Date.parse(other.at) - Date.parse(one.at))[0];
 }
 
-/** The file has no dates: there it is the key without an end, and of two such the second. */
+/** Keys in the configuration file have no creation date, so prefer the last one that does not expire. */
 function newestKey(client) {
   if (client.source === "api") return client.keys[0];
   const lastIn = state => client.keys.findLast(key => key.state === state);
@@ -42,7 +42,7 @@ function isOldKey(client, key) {
   return key !== newestKey(client) || key.state === "expired";
 }
 
-/** The addresses that have not moved to the newest key, as `{ key, address, at }`. */
+/** The addresses that have not migrated to the newest key, as `{ key, address, at }`. */
 export function oldKeyUses(client) {
   return client.keys.flatMap(key => {
     const sightings = sightingsOf(key).filter(sighting => isLeftBehind(client, key, sighting));
@@ -50,12 +50,12 @@ export function oldKeyUses(client) {
   });
 }
 
-/** A program that calls rarely has not moved either, so silence alone clears nobody while the old key works. */
+/** Some programs call rarely, so an idle address does not count as migrated while the old key is valid. */
 function isLeftBehind(client, key, sighting) {
   if (!isOldKey(client, key)) return false;
   const seenAt = Date.parse(sighting.at);
   if (key.state === "expired") {
-    // A revoked key has no date, so there is no telling whether it was seen afterwards.
+    // A revoked key has no expiry date, so we cannot tell whether it was used after the revocation.
     const isAfterEnd = Boolean(key.until) && seenAt > Date.parse(key.until);
     if (!isAfterEnd || now() - seenAt > DAY_MS) return false;
   }
@@ -70,28 +70,28 @@ function sightingWithNewKey(client, oldKey, { address }) {
 
 export function keyEnd(key) {
   if (key.state === "expired") {
-    return key.until ? t(`ended ${clock(key.until)}`, `已于 ${clock(key.until)} 失效`) : null;
+    return key.until ? t(`expired ${clock(key.until)}`, `已于 ${clock(key.until)} 失效`) : null;
   }
   if (!key.until) return null;
   const left = duration(Math.max(0, Date.parse(key.until) - now()) / 1000);
-  return t(`ends in ${left}`, `${left}后失效`);
+  return t(`expires in ${left}`, `${left}后失效`);
 }
 
 export function keyTable(client) {
   return table(client.keys, key => key.id, [
     { title: t("Key", "密钥"), cell: keyNameCell },
     { title: t("Status", "状态"), cell: key => [keyBadge(client, key), small(keyEnd(key))] },
-    { title: t("Seen from", "来源地址和最近使用时间"), cell: key => sightingList(client, key), style: "wide" },
+    { title: t("Last used from", "来源地址和最近使用时间"), cell: key => sightingList(client, key), style: "wide" },
   ]);
 }
 
 function keyNameCell(key) {
-  const created = key.created_at && small(t(`Made ${clock(key.created_at)}`, `创建于 ${clock(key.created_at)}`));
+  const created = key.created_at && small(t(`Created ${clock(key.created_at)}`, `创建于 ${clock(key.created_at)}`));
   return [element("span.muted", "ID "), code(key.id), created];
 }
 
 function keyBadge(client, key) {
-  if (key.state === "expired") return badge("", t("Ended", "已失效"));
+  if (key.state === "expired") return badge("", t("Inactive", "已失效"));
   if (!isOldKey(client, key)) return badge("healthy", t("Current", "当前密钥"));
   const isInUse = sightingsOf(key).some(sighting => isLeftBehind(client, key, sighting));
   return isInUse ? badge("warning", t("Old key in use", "旧密钥仍在使用")) : badge("", t("Old key", "旧密钥"));
@@ -108,8 +108,8 @@ function sightingList(client, key) {
 function sightingBadge(client, key, sighting) {
   if (!isOldKey(client, key)) return null;
   const hasNewKey = Boolean(sightingWithNewKey(client, key, sighting));
-  if (!isLeftBehind(client, key, sighting)) return hasNewKey && badge("healthy", t("Moved to the new key", "已换用新密钥"));
+  if (!isLeftBehind(client, key, sighting)) return hasNewKey && badge("healthy", t("Migrated", "已换用新密钥"));
   if (key.state === "expired") return badge("critical", t("Still trying", "仍在尝试"));
-  if (hasNewKey) return badge("warning", t("Used both keys lately", "新旧密钥近期都在用"));
-  return badge("warning", t("Not moved yet", "尚未更换"));
+  if (hasNewKey) return badge("warning", t("Using both keys", "新旧密钥近期都在用"));
+  return badge("warning", t("Not migrated", "尚未更换"));
 }

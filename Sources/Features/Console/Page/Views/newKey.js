@@ -1,4 +1,4 @@
-// A new key, shown once, with the lines that a program needs. They follow docs/gateway.md and docs/sdk.md.
+// Shows a new key once, with code snippets that use it. They follow docs/gateway.md and docs/sdk.md.
 
 import { closeButton, dialog, pendingNotice, showDialog } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -11,7 +11,7 @@ import { copyable, small } from "../Parts/widgets.js";
 export function showNewKey(title, client) {
   const recipes = recipesFor(client);
   const example = element("div");
-  const choice = element("select", { id: "recipe" }, recipes.map(recipe => element("option", recipe.name)));
+  const choice = element("select", { id: "snippet-type" }, recipes.map(recipe => element("option", recipe.name)));
   function showRecipe() {
     const { lines, note } = recipes[choice.selectedIndex];
     example.replaceChildren(copyable("snippet", lines.join("\n")), small(note));
@@ -19,19 +19,19 @@ export function showNewKey(title, client) {
   choice.onchange = showRecipe;
   if (recipes.length > 0) showRecipe();
 
-  const label = element("label", { for: "recipe" }, t("Paste into your program", "粘贴到程序里"));
+  const label = element("label", { for: "snippet-type" }, t("Paste into your program", "粘贴到程序里"));
   showDialog(
     title,
-    element("p", t("Copy the key now. It is shown only this once.", "请立即复制并妥善保存，密钥只显示这一次。")),
+    element("p", t("Copy the key now. It will not be shown again.", "请立即复制并妥善保存，密钥只显示这一次。")),
     copyable("new-key", client.key),
     pendingNotice(client.pending),
-    recipes.length > 0 && element("div.recipes", element("div.card-header", label, choice), example),
+    recipes.length > 0 && element("div.snippets", element("div.card-header", label, choice), example),
     element("div.actions", closeButton(t("I have saved the key", "我已保存"), "primary")),
   );
   dialog.querySelector(".copyable button").focus();
 }
 
-/** The recipes, as `{ name, lines, note }`, that will work with the client's rights. */
+/** The snippets, as `{ name, lines, note }`, that work with the client's permissions. */
 function recipesFor(client) {
   const can = right => client.can.includes(right) || client.can.includes("admin");
   const appid = exampleAppID(client);
@@ -64,7 +64,7 @@ function gatewayCurl(setup, client) {
   return {
     name: t("curl: call WeChat", "curl：调用微信接口"),
     lines: curl(setup, `${path}?from_appid=${setup.appid}`),
-    note: t("Paths and answers are WeChat's own. Leave access_token out.", "路径和响应与微信一致，不用传 access_token。"),
+    note: t("Paths and responses match WeChat's. Omit access_token.", "路径和响应与微信一致，不用传 access_token。"),
   };
 }
 
@@ -72,7 +72,7 @@ function tokenCurl(setup) {
   return {
     name: t("curl: get the token", "curl：获取 token"),
     lines: curl(setup, `/token?appid=${setup.appid}`),
-    note: t("Ask every time, or cache the token for a minute at most.", "可以每次都来取；如果缓存，不要超过一分钟。"),
+    note: t("Request the token each time, or cache it for up to a minute.", "可以每次使用前获取；如需缓存，请勿超过一分钟。"),
   };
 }
 
@@ -82,7 +82,7 @@ function loginCurl({ url, key, appid, kind }) {
   return {
     name: t("curl: log a user in", "curl：用户登录"),
     lines: [`curl '${url}${call}&grant_type=authorization_code&appid=${appid}&secret=${key}'`],
-    note: t("The key takes the place of the AppSecret.", "用这个密钥代替 AppSecret。"),
+    note: t("Use the key in place of the AppSecret.", "用这个密钥代替 AppSecret。"),
   };
 }
 
@@ -90,13 +90,13 @@ function commandRecipe({ url, key }) {
   return {
     name: t("The wxkeeper command", "wxkeeper 命令行"),
     lines: [`export WXKEEPER_URL=${url}`, `export WXKEEPER_KEY=${key}`, "wxkeeper status"],
-    note: t("The key also logs in to this console.", "这个密钥也可以登录控制台。"),
+    note: t("You can also log in to the console with this key.", "这个密钥也可以登录控制台。"),
   };
 }
 
 function gatewayRecipe(sdk, lines, caveat = "") {
   const note = t(
-    `The key takes the place of the AppSecret. Clear the SDK's token cache once. ${caveat}`,
+    `Use the key in place of the AppSecret. Clear the SDK's token cache once. ${caveat}`,
     `用这个密钥代替 AppSecret，并清空一次 SDK 的 token 缓存。${caveat}`,
   );
   return { name: t(`${sdk}, through the gateway`, `${sdk}：走网关`), lines, note };
@@ -116,7 +116,7 @@ function easyWeChatRecipe({ url, key }, idSetting) {
     `${idSetting},`,
     `'secret' => '${key}',`,
     `'http' => ['base_uri' => '${url}/'],`,
-  ], t("Leave its stable token off.", "不要开启 stable token。"));
+  ], t("Do not enable its stable token option.", "不要开启 stable token。"));
 }
 
 function gatewayRecipes(setup) {

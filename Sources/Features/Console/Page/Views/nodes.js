@@ -12,7 +12,7 @@ import { badge, button, card, code, loaded, small, table, viewHeader } from "../
 
 export function nodesView() {
   const canStepDown = canOperate() && Boolean(status.leader) && status.nodes.length > 1;
-  const subtitle = t(`Answered by node ${status.node.name}.`, `本页数据来自节点 ${status.node.name}。`);
+  const subtitle = t(`As seen by node ${status.node.name}.`, `本页数据来自节点 ${status.node.name}。`);
   const terms = loaded(historyResource(), data => eventList(data.terms, 10));
   return [
     viewHeader(t("Nodes", "节点"), subtitle, canStepDown && button(t("Step down", "切换 leader"), showStepDown)),
@@ -39,10 +39,10 @@ function nodeNameCell(node) {
 function nodeBadge(node) {
   if (status.stale && node.name !== status.node.name) return badge("", t("Unknown", "未知"));
   if (status.nodes_missing.includes(node)) {
-    const silence = duration(node.last_seen_ms / 1000);
-    return badge("critical", t(`Gone for ${silence}`, `已失联 ${silence}`));
+    const downtime = duration(node.last_seen_ms / 1000);
+    return badge("critical", t(`Offline for ${downtime}`, `已失联 ${downtime}`));
   }
-  if (node.wechat === "unhealthy") return badge("warning", t("WeChat calls fail", "调用微信失败"));
+  if (node.wechat === "unhealthy") return badge("warning", t("WeChat calls failing", "调用微信失败"));
   if (node.clients_differ) return badge("warning", t("Clients differ", "客户端配置不一致"));
   if (node.apps_differ) return badge("warning", t("Apps differ", "应用配置不一致"));
   return badge("healthy", t("Online", "在线"));
@@ -69,7 +69,7 @@ function webhookState() {
 function showStepDown() {
   async function submit() {
     const { leader } = await request("POST", "operate/step-down", {});
-    showOutcome(t("The leader has changed", "leader 已切换"), t(`${leader} leads now.`, `新的 leader 是 ${leader}。`));
+    showOutcome(t("Leader changed", "leader 已切换"), t(`The new leader is ${leader}.`, `新的 leader 是 ${leader}。`));
   }
   showForm({
     title: t(`Make ${status.leader} step down?`, `将 leader 从 ${status.leader} 切换到其他节点？`),
@@ -83,15 +83,15 @@ function showAlarmTest() {
   async function submit() {
     const { node, response } = await request("POST", "operate/alarm-test", {});
     const text = t(
-      `The webhook answered ${node} with: ${response}. Check that the message has arrived.`,
+      `The webhook's response to node ${node}: ${response}. Check that the message has arrived.`,
       `webhook 对节点 ${node} 的响应：${response}。请到群里确认是否收到。`,
     );
-    showOutcome(t("The test alarm is sent", "测试告警已发送"), text);
+    showOutcome(t("Test alarm sent", "测试告警已发送"), text);
   }
   showForm({
     title: t("Send a test alarm?", "发送测试告警？"),
     verb: t("Send", "发送"),
-    content: element("p", t("Everybody who gets alarms will see it.", "所有接收告警的人都会看到这条消息。")),
+    content: element("p", t("Everyone who receives alarms will see it.", "所有接收告警的人都会看到这条消息。")),
     submit,
   });
 }

@@ -1,4 +1,4 @@
-// The first view: how the last 24 hours went.
+// The default view: a summary of the last 24 hours.
 
 import { chartLegend, hourlyChart } from "../Parts/chart.js";
 import { element } from "../Parts/dom.js";
@@ -27,14 +27,14 @@ export function overviewView() {
     card("busiest", t("Busiest callers today", "今日调用排行"), null, loaded(today, busiestCallers)),
     element(
       "div.columns",
-      card("terms", t("Who led when", "leader 任期"), null, loaded(events, data => termList(data.terms, 5))),
+      card("terms", t("Leader terms", "leader 任期"), null, loaded(events, data => termList(data.terms, 5))),
       card("changes", t("Recent changes", "最近变更"), null, changes),
     ),
     card("rotations", t("Token history", "token 记录"), null, loaded(events, data => eventList(data.rotations, 5))),
   ];
 }
 
-/** Joins two days in Beijing into one resource that has the 24 hours up to now. */
+/** Merges the usage of today and yesterday (Beijing time) into one resource for the last 24 hours. */
 function last24Hours(today, yesterday) {
   const error = today.error ?? yesterday.error;
   if (!today.data || !yesterday.data) return { error };
