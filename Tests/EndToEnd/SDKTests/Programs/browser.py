@@ -368,15 +368,15 @@ def sees_a_failing_token_and_retries(operator):
             break
         page.wait_for_timeout(1000)
     operator.close_dialog()
-    operator.sees("#concerns article", re.compile("AppSecret.*wx10.*What to do"))
+    operator.sees("#problems article", re.compile("AppSecret.*wx10.*What to do"))
     operator.use(page.locator("#language"))
-    operator.sees("#concerns article", re.compile("AppSecret.*wx10.*处理方法"))
+    operator.sees("#problems article", re.compile("AppSecret.*wx10.*处理方法"))
     operator.use(page.locator("#language"))
 
     requests.delete(f"{SIMULATOR}/simulator/fault").raise_for_status()
-    operator.use(page.locator("#concerns article button"))
+    operator.use(page.locator("#problems article button"))
     operator.confirm()
-    expect(page.locator("#concerns article")).to_have_class("healthy")
+    expect(page.locator("#problems article")).to_have_class("healthy")
     operator.sees("#history", "40125")
 
 
@@ -384,7 +384,7 @@ def reconnects_and_changes_the_leader(operator):
     page = operator.page
     operator.open("nodes")
     page.context.set_offline(True)
-    operator.sees("#concerns", "Cannot connect")
+    operator.sees("#problems", "Cannot connect")
     expect(page.locator(".view button")).to_have_count(0)
     page.context.set_offline(False)
     operator.press("Step down", "切换 leader")
@@ -433,7 +433,7 @@ def sees_what_is_unavailable_without_redis(operator):
     with socket.create_connection(("127.0.0.1", REDIS_PORT)) as redis:
         redis.sendall(b"SHUTDOWN NOSAVE\r\n")
         redis.recv(100)
-    operator.sees("#concerns", "Redis")
+    operator.sees("#problems", "Redis")
     operator.open("clients")
     operator.sees(".view .notice", "暂时无法读取")
     operator.sees("#clients", "shop")

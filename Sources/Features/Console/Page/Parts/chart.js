@@ -1,7 +1,7 @@
 // A bar chart of calls per hour. Reads far outnumber gateway calls, so they have their own plot and scale.
 
 import { element } from "./dom.js";
-import { compactFormat, number, timeFormat } from "./format.js";
+import { compactFormat, formatNumber, timeFormat } from "./format.js";
 import { t } from "./language.js";
 import { failureCount, sum, table } from "./widgets.js";
 
@@ -11,8 +11,8 @@ const READS_PLOT = { top: 188, height: 32 };
 
 /** `hours` are `{ start, calls, failed, reads }`, oldest first, where `calls` excludes reads. */
 export function hourlyChart(hours) {
-  const callsMax = roundedUp(Math.max(...hours.map(hour => Math.max(hour.calls, hour.failed))));
-  const readsMax = roundedUp(Math.max(...hours.map(hour => hour.reads)));
+  const callsMax = axisMaximum(Math.max(...hours.map(hour => Math.max(hour.calls, hour.failed))));
+  const readsMax = axisMaximum(Math.max(...hours.map(hour => hour.reads)));
   const chart = element(
     "svg.chart",
     { height: CHART_HEIGHT, role: "img", "aria-label": chartSummary(hours) },
@@ -39,7 +39,7 @@ export function chartLegend() {
 }
 
 /** Rounds up to an even round number, so that the middle grid line has an integer label. */
-function roundedUp(value) {
+function axisMaximum(value) {
   const magnitude = 10 ** Math.floor(Math.log10(Math.max(value, 1)));
   return [2, 4, 6, 8, 10].map(step => step * magnitude).find(limit => limit >= value);
 }
@@ -54,23 +54,23 @@ function gridLine(plot, fraction, max) {
 
 /** Horizontal positions are percentages, so that the chart fits any width without stretching its text. */
 function hourColumn(hour, position, callsMax, readsMax) {
-  const across = offset => `${100 * (position + offset / 24)}%`;
+  const xAt = offset => `${100 * (position + offset / 24)}%`;
   function bar(style, plot, value, max) {
     if (value === 0) return null;
     // One failure among thousands must still show, without hiding all the calls of a quiet hour.
     const isPart = style === "failures" && value < hour.calls;
     const height = Math.max(isPart ? 1.5 : 4, plot.height * value / max);
     const y = plot.top + plot.height - height;
-    return element(`rect.${style}`, { x: across(0.16), width: `${68 / 24}%`, y, height, rx: 2 });
+    return element(`rect.${style}`, { x: xAt(0.16), width: `${68 / 24}%`, y, height, rx: 2 });
   }
   const isLabelled = new Date(hour.start).getHours() % 4 === 0;
   return element(
     "g",
-    element("rect.column", { x: across(0), width: `${100 / 24}%`, y: CALLS_PLOT.top - 8, height: 194 }),
+    element("rect.column", { x: xAt(0), width: `${100 / 24}%`, y: CALLS_PLOT.top - 8, height: 194 }),
     bar("calls", CALLS_PLOT, hour.calls, callsMax),
     bar("failures", CALLS_PLOT, hour.failed, callsMax),
     bar("reads", READS_PLOT, hour.reads, readsMax),
-    isLabelled && element("text.hour", { x: across(0.5), y: CHART_HEIGHT - 6 }, hourName(hour)),
+    isLabelled && element("text.hour", { x: xAt(0.5), y: CHART_HEIGHT - 6 }, hourName(hour)),
     element("text.readout", { x: 0, y: 18 }, hourSummary(hour)),
   );
 }
@@ -80,7 +80,7 @@ function hourName(hour) {
 }
 
 function hourSummary(hour) {
-  const [calls, failed, reads] = [hour.calls, hour.failed, hour.reads].map(number);
+  const [calls, failed, reads] = [hour.calls, hour.failed, hour.reads].map(formatNumber);
   return t(
     `${hourName(hour)} · ${calls} calls, ${failed} failed, ${reads} reads`,
     `${hourName(hour)} · 调用 ${calls}，失败 ${failed}，读取 ${reads}`,
@@ -88,8 +88,8 @@ function hourSummary(hour) {
 }
 
 function chartSummary(hours) {
-  const calls = number(sum(hours, "calls"));
-  const failed = number(sum(hours, "failed"));
+  const calls = formatNumber(sum(hours, "calls"));
+  const failed = formatNumber(sum(hours, "failed"));
   return t(
     `Bar chart by hour: ${calls} calls, ${failed} failed. The table below has the data.`,
     `每小时调用量柱状图：共 ${calls} 次，失败 ${failed} 次。详细数据见下方表格。`,
@@ -99,8 +99,8 @@ function chartSummary(hours) {
 function hourlyTable(hours) {
   return table([...hours].reverse(), hour => hour.start, [
     { title: t("Hour", "时段"), cell: hourName },
-    { title: t("Calls", "调用"), cell: hour => number(hour.calls), style: "figure" },
+    { title: t("Calls", "调用"), cell: hour => formatNumber(hour.calls), style: "figure" },
     { title: t("Failed", "失败"), cell: hour => failureCount(hour.failed), style: "figure" },
-    { title: t("Reads", "读取"), cell: hour => number(hour.reads), style: "figure" },
+    { title: t("Reads", "读取"), cell: hour => formatNumber(hour.reads), style: "figure" },
   ]);
 }

@@ -1,9 +1,9 @@
 // Forms and confirmations. A dialog is built once and never re-rendered, so polling cannot disturb the input.
 
 import { element } from "./dom.js";
-import { enumerate, prose } from "./format.js";
+import { formatList, formatMessage } from "./format.js";
 import { t } from "./language.js";
-import { draw } from "./render.js";
+import { render } from "./render.js";
 import { expireResources, request, RequestError, withQuery } from "./requests.js";
 import { button, notice, small } from "./widgets.js";
 
@@ -41,7 +41,7 @@ export function showOutcome(title, text, pending) {
 }
 
 export function pendingNotice(pending = []) {
-  const nodes = enumerate(pending);
+  const nodes = formatList(pending);
   return pending.length > 0 && notice("warning", t(
     `Not yet in effect on ${nodes}. A node applies the change as soon as it reaches Redis.`,
     `${nodes} 尚未生效，连上 Redis 后会自动同步。`,
@@ -53,27 +53,27 @@ export function pendingNotice(pending = []) {
  *
  * `onChange(form)` runs at the start and after every input, to show the fields that apply.
  */
-export function showForm({ title, content, verb, isDangerous, submit, onChange }) {
-  const submitButton = element(`button.${isDangerous ? "danger" : "primary"}`, { type: "submit" }, verb);
+export function showForm({ title, content, submitLabel, isDangerous, submit, onChange }) {
+  const submitButton = element(`button.${isDangerous ? "danger" : "primary"}`, { type: "submit" }, submitLabel);
   const actions = element("div.actions", closeButton(t("Cancel", "取消")), submitButton);
-  const refusal = element("div.form-error", { role: "alert", tabindex: -1 });
-  const form = element("form", { novalidate: true, autocomplete: "off" }, content, refusal, actions);
+  const formError = element("div.form-error", { role: "alert", tabindex: -1 });
+  const form = element("form", { novalidate: true, autocomplete: "off" }, content, formError, actions);
 
   async function send(isForced) {
     if (form.hasAttribute("aria-busy")) return;
-    clearMistakes(form);
+    clearErrors(form);
     form.setAttribute("aria-busy", "true");
     submitButton.textContent = t("Working…", "正在处理…");
     try {
       await submit(new FormData(form), isForced);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      showRefusal(form, error, () => send(true));
+      showErrors(form, error, () => send(true));
     } finally {
       form.removeAttribute("aria-busy");
-      submitButton.textContent = verb;
+      submitButton.textContent = submitLabel;
       expireResources();
-      draw();
+      render();
     }
   }
 
@@ -86,7 +86,7 @@ export function showForm({ title, content, verb, isDangerous, submit, onChange }
   showDialog(title, form);
 }
 
-function clearMistakes(form) {
+function clearErrors(form) {
   for (const container of form.querySelectorAll(".field-errors, .form-error")) {
     container.replaceChildren();
   }
@@ -96,28 +96,28 @@ function clearMistakes(form) {
 }
 
 /** Shows each validation error next to its field, and all other errors above the buttons. */
-function showRefusal(form, error, force) {
-  const { problems = [], can_force: canForce } = error.answer;
-  const messages = problems.length > 0 ? [] : [refusalText(error)];
+function showErrors(form, error, force) {
+  const { problems = [], can_force: canForce } = error.body;
+  const messages = problems.length > 0 ? [] : [errorText(error)];
   for (const problem of problems) {
     const field = fieldFor(form, problem.key ?? "");
     if (field) {
-      markMistake(field, problem.message);
+      showFieldError(field, problem.message);
     } else {
       messages.push([problem.key, problem.message].filter(Boolean).join(": "));
     }
   }
 
-  const refusal = form.querySelector(".form-error");
+  const formError = form.querySelector(".form-error");
   if (messages.length > 0 || canForce) {
     const forceButton = canForce && button(t("Continue anyway", "仍然执行"), force, "danger");
-    refusal.append(notice("critical", messages.map(text => element("p", prose(text))), forceButton));
+    formError.append(notice("critical", messages.map(text => element("p", formatMessage(text))), forceButton));
   }
-  const first = form.querySelector("[aria-invalid]") ?? refusal;
+  const first = form.querySelector("[aria-invalid]") ?? formError;
   first.focus();
 }
 
-function refusalText(error) {
+function errorText(error) {
   if (error.status !== 0) return error.message;
   return t(
     "The node did not respond. Check whether the action took effect before you try again.",
@@ -131,8 +131,8 @@ function fieldFor(form, key) {
   return [...form.querySelectorAll(".field:not([hidden])")].find(field => field.dataset.name === name);
 }
 
-function markMistake(field, message) {
-  field.querySelector(".field-errors").append(element("p", prose(message)));
+function showFieldError(field, message) {
+  field.querySelector(".field-errors").append(element("p", formatMessage(message)));
   field.querySelector("input").setAttribute("aria-invalid", "true");
   field.closest("details")?.setAttribute("open", "");
 }
@@ -172,7 +172,7 @@ export function showField(form, name, isShown) {
 }
 
 /** Splits input at commas and spaces. Returns null for an empty list, which resets the setting in a merge patch. */
-export function typedList(text) {
+export function parseList(text) {
   const items = text.split(/[\s,，、]+/).filter(Boolean);
   return items.length > 0 ? items : null;
 }
@@ -182,19 +182,19 @@ export async function addEntry(path, nameKey, body) {
   try {
     return await request("PUT", path, body, { "If-None-Match": "*" });
   } catch (error) {
-    if (error.status === 412 || error.status === 409) throw mistakeIn(nameKey, error.message);
+    if (error.status === 412 || error.status === 409) throw fieldError(nameKey, error.message);
     throw error;
   }
 }
 
-export function mistakeIn(key, message) {
+export function fieldError(key, message) {
   return new RequestError(message, 400, { problems: [{ key, message }] });
 }
 
 /** Reads a name for use in a URL path. Rejects one that has only dots, because browsers resolve `.` and `..`. */
-export function typedName(values, key) {
+export function requiredName(values, key) {
   const name = values.get(key).trim();
-  if (/^\.*$/.test(name)) throw mistakeIn(key, t("This field is required.", "此项必填。"));
+  if (/^\.*$/.test(name)) throw fieldError(key, t("This field is required.", "此项必填。"));
   return name;
 }
 

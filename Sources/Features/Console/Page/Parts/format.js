@@ -16,16 +16,16 @@ const englishDayFormat = new Intl.DateTimeFormat("en-GB", { month: "short", day:
 const chineseDayFormat = new Intl.DateTimeFormat("zh-CN", { month: "short", day: "numeric" });
 
 /** Capitalizes an English message, unless it begins with a case-sensitive name such as `node.state`. */
-export function sentence(text) {
+export function capitalize(text) {
   return isChinese ? text : text.replace(/^(?!wxkeeper)[a-z](?=[a-z']* )/, letter => letter.toUpperCase());
 }
 
 /** Formats a message for display. As in Markdown, text between backticks becomes code. */
-export function prose(text) {
-  return sentence(text).split("`").map((part, index) => index % 2 ? element("code", part) : part);
+export function formatMessage(text) {
+  return capitalize(text).split("`").map((part, index) => index % 2 ? element("code", part) : part);
 }
 
-export function number(value) {
+export function formatNumber(value) {
   return numberFormat.format(value);
 }
 
@@ -35,11 +35,11 @@ export function percent(part, whole) {
   return `${Math.round(share)}%`;
 }
 
-export function enumerate(items) {
+export function formatList(items) {
   return items.join(t(", ", "、"));
 }
 
-export function duration(seconds) {
+export function formatDuration(seconds) {
   const minutes = Math.floor(seconds / 60);
   const hours = Math.floor(minutes / 60);
   const days = Math.floor(hours / 24);
@@ -50,17 +50,17 @@ export function duration(seconds) {
 }
 
 /** Formats a time in the user's time zone, with the date unless it is today. Takes milliseconds or RFC 3339. */
-export function clock(when) {
+export function formatTime(when) {
   const date = new Date(when);
   const time = timeFormat.format(date);
   if (date.toDateString() === new Date(now()).toDateString()) return time;
   return `${t(englishDayFormat, chineseDayFormat).format(date)} ${time}`;
 }
 
-export function ago(when) {
+export function timeAgo(when) {
   const seconds = (now() - new Date(when)) / 1000;
-  const text = seconds < 10 ? t("just now", "刚刚") : t(`${duration(seconds)} ago`, `${duration(seconds)}前`);
-  return element("time", { title: clock(when) }, text);
+  const text = seconds < 10 ? t("just now", "刚刚") : t(`${formatDuration(seconds)} ago`, `${formatDuration(seconds)}前`);
+  return element("time", { title: formatTime(when) }, text);
 }
 
 /** The date in Beijing, such as 2027-01-31. WeChat resets its quotas at midnight there. */

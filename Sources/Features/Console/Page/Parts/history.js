@@ -1,7 +1,7 @@
 // History lists: token events, leader changes, and changes to apps and clients.
 
 import { element } from "./dom.js";
-import { clock, duration, sentence } from "./format.js";
+import { capitalize, formatDuration, formatTime } from "./format.js";
 import { t } from "./language.js";
 import { now, resource, withQuery } from "./requests.js";
 import { route } from "./route.js";
@@ -28,7 +28,8 @@ function eventItem(entry) {
   ];
   const text = element("div", eventTitle(entry), small(details.filter(Boolean).join(" · ")));
   const key = `${entry.at_ms} ${entry.appid} ${entry.summary}`;
-  return element(entry.outcome === "failed" ? "li.failed" : "li", { key }, element("time", clock(entry.at_ms)), text);
+  const time = element("time", formatTime(entry.at_ms));
+  return element(entry.outcome === "failed" ? "li.failed" : "li", { key }, time, text);
 }
 
 function isAboutLease(entry) {
@@ -43,7 +44,7 @@ function isClientAction(entry) {
 function eventTitle(entry) {
   // The summary of a lease event does not name the node.
   if (isAboutLease(entry)) return `${entry.node} ${entry.summary}`;
-  return isClientAction(entry) ? entry.summary : sentence(entry.summary);
+  return isClientAction(entry) ? entry.summary : capitalize(entry.summary);
 }
 
 /** Leader terms, newest first. A leader that crashed recorded no step-down, so its term lasts until the next one. */
@@ -65,13 +66,13 @@ export function termList(entries, count) {
 }
 
 function termItem(term) {
-  const length = duration(Math.max(0, term.end - term.at_ms) / 1000);
+  const length = formatDuration(Math.max(0, term.end - term.at_ms) / 1000);
   const text = element(
     "div",
     element("b", term.node),
     term.end && t(` for ${length} `, ` 任期 ${length} `),
     term.isCurrent && badge("healthy", t("Current", "现任")),
-    term.reason && small(sentence(term.reason)),
+    term.reason && small(capitalize(term.reason)),
   );
-  return element("li", { key: term.at_ms }, element("time", clock(term.at_ms)), text);
+  return element("li", { key: term.at_ms }, element("time", formatTime(term.at_ms)), text);
 }

@@ -33,6 +33,6 @@ export function appKinds() {
 }
 
 /** WeChat has daily quotas, and less serious rate limits per minute or hour. */
-export function quotaState(concern) {
-  return concern.level === "critical" ? t("Quota used up", "额度已用完") : t("Rate limited", "频率超限");
+export function quotaState(problem) {
+  return problem.level === "critical" ? t("Quota used up", "额度已用完") : t("Rate limited", "频率超限");
 }

@@ -1,26 +1,26 @@
 // Decides which actions to offer, and explains why the others are unavailable.
 
 import { element } from "./dom.js";
-import { clock, prose } from "./format.js";
+import { formatMessage, formatTime } from "./format.js";
 import { t } from "./language.js";
 import { status, statusError } from "./status.js";
 import { small } from "./widgets.js";
 
-function isInTouch() {
+function isStatusCurrent() {
   return !statusError && !status.stale;
 }
 
 export function canOperate() {
-  return status.can_operate && isInTouch();
+  return status.can_operate && isStatusCurrent();
 }
 
-export function canChange() {
-  return status.can_admin && status.accepts_changes && isInTouch();
+export function canEdit() {
+  return status.can_admin && status.accepts_changes && isStatusCurrent();
 }
 
 /** Explains why apps and clients are read-only, or returns null if they are editable. */
 export function readOnlyNote() {
-  if (canChange() || statusError) return null;
+  if (canEdit() || statusError) return null;
   if (!status.can_admin) {
     return element("p.aside", t(
       "To make changes here, log in with a key that has the admin permission.",
@@ -34,26 +34,26 @@ export function readOnlyNote() {
 }
 
 /** Explains how to edit a read-only app or client. `section` is its section in the configuration file. */
-export function whereToChange(entry, section) {
+export function editingHint(entry, section) {
   if (entry.source !== "file") return readOnlyNote();
-  return element("p.aside", prose(t(
+  return element("p.aside", formatMessage(t(
     `Defined in the configuration file (or the environment). To change it, edit "${section}" there on every node `
       + "and run `systemctl reload wxkeeper`.",
     `该项来自配置文件（或环境变量）。如需修改，请在每个节点上编辑 ${section} 段，再执行 \`systemctl reload wxkeeper\`。`,
   )));
 }
 
-export function sourceFact(entry) {
+export function sourceRow(entry) {
   const source = entry.source === "file" ? t("Configuration file", "配置文件") : t("Console or API", "控制台或 API");
   const change = entry.changed_at && small(t(
-    `Changed by ${entry.changed_by}, ${clock(entry.changed_at)}`,
-    `${entry.changed_by} 修改于 ${clock(entry.changed_at)}`,
+    `Changed by ${entry.changed_by}, ${formatTime(entry.changed_at)}`,
+    `${entry.changed_by} 修改于 ${formatTime(entry.changed_at)}`,
   ));
   return [t("Source", "来源"), [source, change]];
 }
 
 /** Each permission as `[value, label, description]`. */
-export function clientRights() {
+export function allPermissions() {
   return [
     ["read", "read", t("Get tokens and tickets", "读取 token 和 ticket")],
     ["refresh", "refresh", t("Report a rejected token", "上报失效的 token")],

@@ -9,16 +9,16 @@ export function setRenderer(callback) {
   renderer = callback;
 }
 
-export function draw() {
+export function render() {
   renderer();
 }
 
 /** Batches responses that arrive together into one render. */
-export function drawSoon() {
+export function scheduleRender() {
   if (isScheduled) return;
   isScheduled = true;
   setTimeout(() => {
     isScheduled = false;
-    if (!document.hidden) draw();
+    if (!document.hidden) render();
   }, BATCH_DELAY_MS);
 }

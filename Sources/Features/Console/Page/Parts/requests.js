@@ -1,7 +1,7 @@
 // Sends requests to the node, and caches and polls the data of the current view.
 
 import { t } from "./language.js";
-import { drawSoon } from "./render.js";
+import { scheduleRender } from "./render.js";
 
 const READ_TIMEOUT_MS = 5000;
 const CHANGE_TIMEOUT_MS = 30_000;
@@ -26,7 +26,7 @@ export function now() {
   return Date.now() + clockOffsetMs;
 }
 
-function noteClock(response) {
+function updateClockOffset(response) {
   const offsetMs = Date.parse(response.headers.get("Date")) - Date.now();
   // The header has a resolution of one second, so ignore small differences.
   clockOffsetMs = Math.abs(offsetMs) > 5000 ? offsetMs : 0;
@@ -43,7 +43,7 @@ export function withQuery(path, parameters) {
 /** Returns the parsed response body, or throws a `RequestError` with a message for the user. */
 export async function request(method, path, body, headers = {}) {
   let response;
-  let answer;
+  let result;
   try {
     response = await fetch(BASE_URL + path, {
       method,
@@ -51,20 +51,20 @@ export async function request(method, path, body, headers = {}) {
       headers: { "Accept-Language": t("en", "zh"), "Content-Type": "application/json", ...headers },
       signal: AbortSignal.timeout(method === "GET" ? READ_TIMEOUT_MS : CHANGE_TIMEOUT_MS),
     });
-    answer = await response.json();
+    result = await response.json();
   } catch {
-    if (!response || response.ok) throw noAnswerError();
+    if (!response || response.ok) throw noResponseError();
   }
 
   const isFromNode = response.headers.has("X-Wxkeeper-Node");
-  if (isFromNode) noteClock(response);
-  if (response.ok) return answer;
-  if (answer?.errmsg) throw new RequestError(answer.errmsg, response.status, answer);
-  if (isFromNode || response.status >= 500) throw noAnswerError();
+  if (isFromNode) updateClockOffset(response);
+  if (response.ok) return result;
+  if (result?.errmsg) throw new RequestError(result.errmsg, response.status, result);
+  if (isFromNode || response.status >= 500) throw noResponseError();
   throw blockedError(path, response.status);
 }
 
-function noAnswerError() {
+function noResponseError() {
   return new RequestError(t(`No response from ${location.host}.`, `${location.host} 没有响应。`));
 }
 
@@ -86,7 +86,7 @@ function blockedError(path, status) {
 export function resource(name, path, maxAgeMs) {
   if (!resources.has(name)) resources.set(name, {});
   const entry = resources.get(name);
-  const isDue = !entry.loading && Date.now() - entry.askedAt >= maxAgeMs;
+  const isDue = !entry.loading && Date.now() - entry.requestedAt >= maxAgeMs;
   if (entry.path !== path || entry.isExpired || isDue) {
     load(entry, path);
   }
@@ -96,7 +96,7 @@ export function resource(name, path, maxAgeMs) {
 async function load(entry, path) {
   const loading = request("GET", path).then(data => ({ data }), error => ({ error }));
   entry.isChanging ||= entry.path !== path;
-  Object.assign(entry, { path, loading, askedAt: Date.now(), isExpired: false });
+  Object.assign(entry, { path, loading, requestedAt: Date.now(), isExpired: false });
 
   const { data, error } = await loading;
   if (entry.loading !== loading) return;
@@ -107,7 +107,7 @@ async function load(entry, path) {
     entry.data = undefined;
   }
   Object.assign(entry, { error, loading: null, isChanging: false });
-  drawSoon();
+  scheduleRender();
 }
 
 /** Makes the next render reload every resource. */
@@ -117,7 +117,7 @@ export function expireResources() {
   }
 }
 
-export function forgetResources({ except } = {}) {
+export function clearResources({ except } = {}) {
   for (const name of resources.keys()) {
     if (name !== except) resources.delete(name);
   }

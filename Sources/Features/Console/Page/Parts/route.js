@@ -1,12 +1,12 @@
 // The view and its filters live in the URL's fragment: #/apps/APPID?day=2027-01-31.
 
-import { draw } from "./render.js";
-import { forgetResources, withQuery } from "./requests.js";
+import { render } from "./render.js";
+import { clearResources, withQuery } from "./requests.js";
 
-const TYPING_PAUSE_MS = 250;
+const DEBOUNCE_MS = 250;
 
 export let route = readRoute();
-let typingTimer;
+let debounceTimer;
 
 function readRoute() {
   const [path, query] = location.hash.slice(2).split(/\?(.*)/);
@@ -40,7 +40,7 @@ export function setFilters(changes) {
 }
 
 /** Updates the URL immediately and debounces the search. Consecutive keystrokes share one history entry. */
-export function typeFilter(name, text) {
+export function setTextFilter(name, text) {
   const url = hrefWith({ [name]: text });
   if (history.state?.typedInto === name) {
     history.replaceState({ typedInto: name }, "", url);
@@ -48,19 +48,19 @@ export function typeFilter(name, text) {
     history.pushState({ typedInto: name }, "", url);
   }
   route = readRoute();
-  clearTimeout(typingTimer);
-  typingTimer = setTimeout(draw, TYPING_PAUSE_MS);
+  clearTimeout(debounceTimer);
+  debounceTimer = setTimeout(render, DEBOUNCE_MS);
 }
 
-export function followRoute() {
+export function handleRouteChange() {
   const previous = route;
   route = readRoute();
   if (route.view === previous.view && route.id === previous.id) {
-    draw();
+    render();
     return;
   }
-  forgetResources({ except: "status" });
-  draw();
+  clearResources({ except: "status" });
+  render();
   focusView();
 }
 

@@ -37,9 +37,9 @@ export function rememberNames(credentials) {
   }
 }
 
-/** The concerns whose code begins with `prefix` and that affect this app. */
-export function concernsAbout(appid, prefix) {
-  return status.problems.filter(concern => {
-    return concern.code.startsWith(prefix) && concern.apps.some(app => app.appid === appid);
+/** The problems whose code begins with `prefix` and that affect this app. */
+export function problemsAbout(appid, prefix) {
+  return status.problems.filter(problem => {
+    return problem.code.startsWith(prefix) && problem.apps.some(app => app.appid === appid);
   });
 }

@@ -1,14 +1,14 @@
 // One day's call counts by path, client and app.
 
 import { element } from "./dom.js";
-import { beijingDay, number, percent } from "./format.js";
+import { beijingDay, formatNumber, percent } from "./format.js";
 import { appLink, clientLink, quotaState } from "./labels.js";
 import { t } from "./language.js";
 import { resource, withQuery } from "./requests.js";
 import { callsHref, route } from "./route.js";
-import { concernsAbout } from "./status.js";
+import { problemsAbout } from "./status.js";
 import {
-  badge, card, choiceFilter, code, empty, failureCount, groups, link, loaded, meter, paginate, small, sum, table,
+  badge, card, choiceFilter, code, empty, failureCount, groupBy, link, loaded, paginate, progressBar, small, sum, table,
 } from "./widgets.js";
 
 const USAGE_DAYS = 30;
@@ -56,12 +56,12 @@ function usageTable(rows, subject) {
   const columns = [
     { title: t("Path", "接口"), cell: groupedPathCell, style: "wide" },
     ...(subject.appid ? clientColumns : appColumns),
-    { title: t("Calls", "调用次数"), cell: row => number(row.calls), style: "figure" },
+    { title: t("Calls", "调用次数"), cell: row => formatNumber(row.calls), style: "figure" },
     { title: t("Failed", "失败"), cell: failedCallsLink, style: "figure" },
   ];
-  const cut = t(`Only the ${USAGE_ROWS} busiest rows are counted.`, `仅统计调用最多的 ${USAGE_ROWS} 行。`);
-  const cutNote = rows.length >= USAGE_ROWS && element("div.card-footer", small(cut));
-  return [table(shown, usageKey, columns), footer, cutNote];
+  const truncation = t(`Only the ${USAGE_ROWS} busiest rows are counted.`, `仅统计调用最多的 ${USAGE_ROWS} 行。`);
+  const truncationNote = rows.length >= USAGE_ROWS && element("div.card-footer", small(truncation));
+  return [table(shown, usageKey, columns), footer, truncationNote];
 }
 
 export function usageKey(row) {
@@ -70,7 +70,7 @@ export function usageKey(row) {
 
 /** Groups rows by path. Paths that are over quota come first, then the busiest, and reads last. */
 function rowsByPath(rows) {
-  const paths = groups(rows, row => row.path).map(members => {
+  const paths = groupBy(rows, row => row.path).map(members => {
     members.sort((one, other) => successes(other) - successes(one));
     const calls = sum(members, "calls");
     return { members, calls, total: calls - sum(members, "failed"), rank: pathRank(members) };
@@ -85,13 +85,13 @@ function successes(row) {
 }
 
 function pathRank(members) {
-  if (members.some(quotaConcern)) return 0;
+  if (members.some(quotaProblem)) return 0;
   return isRead(members[0]) ? 2 : 1;
 }
 
-function quotaConcern(row) {
+function quotaProblem(row) {
   const isToday = !route.filters.day || route.filters.day === beijingDay();
-  return isToday && concernsAbout(row.appid, "quota-exceeded").find(concern => concern.subject === row.path);
+  return isToday && problemsAbout(row.appid, "quota-exceeded").find(problem => problem.subject === row.path);
 }
 
 /** A node stores a few thousand rows per day, and counts the rest under "other". */
@@ -109,8 +109,8 @@ function repeatedPathCell(row) {
 }
 
 function pathBadge(row) {
-  const concern = quotaConcern(row);
-  if (concern) return badge(concern.level, quotaState(concern));
+  const problem = quotaProblem(row);
+  if (problem) return badge(problem.level, quotaState(problem));
   return isRead(row) && badge("", t("Read, no quota", "读取，不占额度"));
 }
 
@@ -124,8 +124,8 @@ export function usageAppCell(row) {
 
 function shareCell(row) {
   if (row.total === 0) return "–";
-  const tone = quotaConcern(row) ? "critical" : "";
-  return element("span.share", meter(tone, successes(row), row.total), percent(successes(row), row.total));
+  const tone = quotaProblem(row) ? "critical" : "";
+  return element("span.share", progressBar(tone, successes(row), row.total), percent(successes(row), row.total));
 }
 
 export function failedCallsLink(row) {

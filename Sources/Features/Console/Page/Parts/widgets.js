@@ -1,11 +1,11 @@
 // The building blocks of the views. A tone is "healthy", "warning", "critical", or "" for none.
 
 import { element, isAbsent } from "./dom.js";
-import { clock, number, prose } from "./format.js";
+import { formatMessage, formatNumber, formatTime } from "./format.js";
 import { switchLanguage, t } from "./language.js";
-import { draw } from "./render.js";
+import { render } from "./render.js";
 import { expireResources } from "./requests.js";
-import { route, setFilters, typeFilter } from "./route.js";
+import { route, setFilters, setTextFilter } from "./route.js";
 import { statusError } from "./status.js";
 
 export const PAGE_SIZE = 25;
@@ -38,12 +38,12 @@ export function empty(...content) {
   return element("p.empty", ...content);
 }
 
-export function meter(tone, value, max) {
+export function progressBar(tone, value, max) {
   return element(`progress.${tone}`, { value, max, "aria-hidden": "true" });
 }
 
 export function failureCount(failed) {
-  return element(failed ? "b.failed" : "span.muted", number(failed));
+  return element(failed ? "b.failed" : "span.muted", formatNumber(failed));
 }
 
 export function viewHeader(title, subtitle, ...actions) {
@@ -57,7 +57,7 @@ export function card(id, title, controls, ...content) {
 }
 
 /** A list of `[term, description]` pairs, which skips those without a description. */
-export function facts(...pairs) {
+export function descriptionList(...pairs) {
   const rows = pairs.filter(pair => pair && !isAbsent(pair[1]));
   return element("dl", rows.map(([term, text]) => element("div", element("dt", term), element("dd", text))));
 }
@@ -84,15 +84,16 @@ export function loaded({ data, error, isChanging, updatedAt }, renderData) {
     return element("p.empty.loading", { "aria-busy": "true" }, t("Loading…", "加载中…"));
   }
   if (!data) {
-    return notice("warning", prose(error.message));
+    return notice("warning", formatMessage(error.message));
   }
   // The banner already reports a lost connection.
-  const warning = error && !statusError && notice("warning", prose(error.message), " ", outdatedNote(updatedAt));
+  const isStale = error && !statusError;
+  const warning = isStale && notice("warning", formatMessage(error.message), " ", outdatedNote(updatedAt));
   return element("div", { "aria-busy": isChanging && "true" }, warning, renderData(data));
 }
 
 export function outdatedNote(updatedAt) {
-  return t(`The data below is from ${clock(updatedAt)}.`, `以下是 ${clock(updatedAt)} 的数据，可能已过时。`);
+  return t(`The data below is from ${formatTime(updatedAt)}.`, `以下是 ${formatTime(updatedAt)} 的数据，可能已过时。`);
 }
 
 export function textFilter(name, label, style = "") {
@@ -106,7 +107,7 @@ export function textFilter(name, label, style = "") {
     spellcheck: "false",
     "aria-label": label,
     "data-filter": true,
-    oninput: event => typeFilter(name, event.target.value),
+    oninput: event => setTextFilter(name, event.target.value),
   });
 }
 
@@ -125,15 +126,15 @@ export function filterText(name) {
 
 export function pager({ found, page, pages }) {
   if (pages <= 1) return null;
-  function turn(text, target) {
+  function pageButton(text, target) {
     // A disabled button would lose keyboard focus on the last page.
-    const isPossible = target >= 1 && target <= pages;
-    const onclick = () => isPossible && setFilters({ page: target });
-    return element("button", { type: "button", onclick, "aria-disabled": !isPossible && "true" }, text);
+    const isEnabled = target >= 1 && target <= pages;
+    const onclick = () => isEnabled && setFilters({ page: target });
+    return element("button", { type: "button", onclick, "aria-disabled": !isEnabled && "true" }, text);
   }
-  const position = t(`${number(found)} found · page ${page} of ${pages}`, `共 ${found} 条，第 ${page} / ${pages} 页`);
-  const turns = [turn(t("Previous", "上一页"), page - 1), turn(t("Next", "下一页"), page + 1)];
-  return element("div.card-footer", small(position), turns);
+  const position = t(`${formatNumber(found)} found · page ${page} of ${pages}`, `共 ${found} 条，第 ${page} / ${pages} 页`);
+  const buttons = [pageButton(t("Previous", "上一页"), page - 1), pageButton(t("Next", "下一页"), page + 1)];
+  return element("div.card-footer", small(position), buttons);
 }
 
 /** The page of `items` that the URL selects, and its pager. */
@@ -144,7 +145,7 @@ export function paginate(items, size = PAGE_SIZE) {
 }
 
 /** Groups items by `keyOf`, in the order in which the groups first appear. */
-export function groups(items, keyOf) {
+export function groupBy(items, keyOf) {
   const byKey = new Map();
   for (const item of items) {
     const key = keyOf(item);
@@ -192,7 +193,7 @@ export function languageButton() {
   function onclick() {
     switchLanguage();
     expireResources();
-    draw();
+    render();
   }
   const attributes = { id: "language", type: "button", lang: t("zh-CN", "en"), onclick };
   return element("button", attributes, t("中文", "English"));

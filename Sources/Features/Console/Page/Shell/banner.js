@@ -1,28 +1,28 @@
 // The banner above every view, which lists current problems and how to fix them.
 
 import { element } from "../Parts/dom.js";
-import { duration, prose } from "../Parts/format.js";
+import { formatDuration, formatMessage } from "../Parts/format.js";
 import { appLabel, ownerOf } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
-import { canChange } from "../Parts/permissions.js";
+import { canEdit } from "../Parts/permissions.js";
 import { callsHref, href } from "../Parts/route.js";
 import { status, statusError, statusUpdatedAt } from "../Parts/status.js";
 import { button, link, outdatedNote } from "../Parts/widgets.js";
 import { refreshButton, showChangeSecret } from "../Views/appForms.js";
 import { subscribersLink } from "../Views/callbacks.js";
 
-const TRAFFIC_CONCERNS = ["quota-exceeded", "calls-failing"];
+const TRAFFIC_PROBLEMS = ["quota-exceeded", "calls-failing"];
 const WRONG_SECRET_ERRCODES = [40001, 40125];
 
-/** Returns at least one concern, the most serious first. */
-export function currentConcerns() {
-  if (statusError) return [lostContact()];
+/** Returns at least one problem, the most serious first. */
+export function currentProblems() {
+  if (statusError) return [connectionProblem()];
   if (status.problems.length > 0) return status.problems;
   return [{ level: status.level, summary: status.summary }];
 }
 
-function lostContact() {
-  if (statusError.answer.isBlocked) return { level: "critical", summary: statusError.message };
+function connectionProblem() {
+  if (statusError.body.isBlocked) return { level: "critical", summary: statusError.message };
   const unreachable = t(`Cannot connect to ${location.host}`, `无法连接 ${location.host}`);
   const advice = t(
     "Check your network and run `systemctl status wxkeeper` on the node, or open another node. Reconnecting…",
@@ -31,22 +31,22 @@ function lostContact() {
   return { level: "critical", summary: statusError.status ? statusError.message : unreachable, advice };
 }
 
-/** Expands only the most serious concern, so that the view stays visible. */
+/** Expands only the most serious problem, so that the view stays visible. */
 export function banner() {
-  const [gravest, ...others] = currentConcerns();
-  const headline = element("h2", { "aria-live": "polite" }, prose(gravest.summary));
-  const note = !gravest.app_count && element("p", stateOfTokens());
-  const first = element(`article.${gravest.level}`, headline, note, concernDetails(gravest));
-  return element("section", { id: "concerns", "aria-label": t("Health", "运行状况") }, first, others.map(otherConcern));
+  const [mostSerious, ...others] = currentProblems();
+  const headline = element("h2", { "aria-live": "polite" }, formatMessage(mostSerious.summary));
+  const note = !mostSerious.app_count && element("p", tokenSummary());
+  const first = element(`article.${mostSerious.level}`, headline, note, problemDetails(mostSerious));
+  return element("section", { id: "problems", "aria-label": t("Health", "运行状况") }, first, others.map(otherProblem));
 }
 
-function otherConcern(concern) {
-  const key = `${concern.code} ${concern.errcode} ${concern.apps[0]?.appid}`;
-  const summary = element("summary", prose(concern.summary));
-  return element(`details.${concern.level}`, { key }, summary, element("div", concernDetails(concern)));
+function otherProblem(problem) {
+  const key = `${problem.code} ${problem.errcode} ${problem.apps[0]?.appid}`;
+  const summary = element("summary", formatMessage(problem.summary));
+  return element(`details.${problem.level}`, { key }, summary, element("div", problemDetails(problem)));
 }
 
-function stateOfTokens() {
+function tokenSummary() {
   if (statusError) return status && outdatedNote(statusUpdatedAt);
   const hasEveryToken = status.ready && status.counters.seconds_left > 0;
   if (!hasEveryToken) return null;
@@ -54,29 +54,29 @@ function stateOfTokens() {
   return t("Callers are still getting tokens.", "业务目前仍能正常获取 token。");
 }
 
-function concernDetails(concern) {
-  const { apps = [], app_count: count = 0, advice } = concern;
+function problemDetails(problem) {
+  const { apps = [], app_count: count = 0, advice } = problem;
   const unlisted = count - apps.length;
   return [
-    apps.map(app => affectedApp(app, concern)),
+    apps.map(app => affectedApp(app, problem)),
     unlisted > 0 && element("p", link(href("apps"), t(`…and ${unlisted} more.`, `另有 ${unlisted} 个应用。`))),
-    subscribersLink(concern),
-    advice && element("p.advice", element("b", t("What to do", "处理方法")), prose(advice)),
+    subscribersLink(problem),
+    advice && element("p.advice", element("b", t("What to do", "处理方法")), formatMessage(advice)),
   ];
 }
 
-function affectedApp(app, concern) {
+function affectedApp(app, problem) {
   const name = link(href("apps", ownerOf(app.appid)), element("b", appLabel(app)));
-  if (TRAFFIC_CONCERNS.includes(concern.code)) {
-    return element("p.affected", { key: app.appid }, name, trafficLinks(app, concern));
+  if (TRAFFIC_PROBLEMS.includes(problem.code)) {
+    return element("p.affected", { key: app.appid }, name, trafficLinks(app, problem));
   }
-  const wait = duration(app.next_attempt_seconds);
+  const wait = formatDuration(app.next_attempt_seconds);
   const willRetry = app.error && app.next_attempt_seconds > 0;
   return element(
     "p.affected",
     { key: app.appid },
     name,
-    element("span", consequence(app, concern.code)),
+    element("span", impact(app, problem.code)),
     willRetry && element("span", t(`Next attempt in ${wait}.`, `${wait}后自动重试。`)),
     secretButton(app),
     app.error && refreshButton(app),
@@ -84,12 +84,12 @@ function affectedApp(app, concern) {
 }
 
 function secretButton(app) {
-  const isSecretRefused = app.type !== "ticket" && WRONG_SECRET_ERRCODES.includes(app.error?.errcode);
-  const isOffered = isSecretRefused && app.source === "api" && canChange();
+  const isSecretRejected = app.type !== "ticket" && WRONG_SECRET_ERRCODES.includes(app.error?.errcode);
+  const isOffered = isSecretRejected && app.source === "api" && canEdit();
   return isOffered && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app));
 }
 
-function trafficLinks({ appid }, concern) {
+function trafficLinks({ appid }, problem) {
   const calls = callsHref({ appid, failed: true });
   return [
     element("a.button", { href: href("apps", appid) }, t("Usage by client", "查看各客户端用量")),
@@ -97,19 +97,19 @@ function trafficLinks({ appid }, concern) {
   ];
 }
 
-function consequence(app, concernCode) {
+function impact(app, problemCode) {
   const noun = app.type === "ticket" ? "ticket" : "token";
-  const left = duration(app.seconds_left);
+  const left = formatDuration(app.seconds_left);
   if (app.state === "missing") {
     return t(`has no ${noun}, so its callers are failing.`, `没有可用的 ${noun}，业务已受影响。`);
   }
-  if (concernCode.startsWith("address-rejected")) {
+  if (problemCode.startsWith("address-rejected")) {
     return t("cannot call WeChat through that node.", "经该节点转发的请求被微信拒绝。");
   }
-  if (app.state === "failing" || concernCode === "classic-expiring") {
+  if (app.state === "failing" || problemCode === "classic-expiring") {
     return t(`has a ${noun} that expires in ${left}.`, `当前 ${noun} 还剩 ${left}。`);
   }
-  if (concernCode.startsWith("external-rotation") && app.state === "healthy") {
+  if (problemCode.startsWith("external-rotation") && app.state === "healthy") {
     return t("has a new token, but this can happen again.", "已重新获取 token，但随时可能再被顶掉。");
   }
   return null;

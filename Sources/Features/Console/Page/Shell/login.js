@@ -2,19 +2,19 @@
 
 import { dialog, showOutcome } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { prose } from "../Parts/format.js";
+import { formatMessage } from "../Parts/format.js";
 import { t } from "../Parts/language.js";
-import { draw } from "../Parts/render.js";
-import { forgetResources, request, RequestError } from "../Parts/requests.js";
+import { render } from "../Parts/render.js";
+import { clearResources, request, RequestError } from "../Parts/requests.js";
 import { clearStatus, status, statusError } from "../Parts/status.js";
 import { brand, languageButton, notice, small } from "../Parts/widgets.js";
 
 /** The login form's state, `{ message, isBusy }`, or null while the user is logged in. */
-export let login = null;
+export let loginState = null;
 
 /** Switches to the login form if the node rejected the latest status request. */
 export function checkSession() {
-  if (!statusError || statusError.answer.isBlocked) return;
+  if (!statusError || statusError.body.isBlocked) return;
   if (statusError.status === 401) {
     requireLogin(status && t("Your session has expired. Log in again.", "登录已失效，请重新登录。"));
   } else if (statusError.status === 403) {
@@ -24,12 +24,12 @@ export function checkSession() {
 
 /** Shows the form in place of the view. The URL stays, so the same view returns afterwards. */
 function requireLogin(message) {
-  login = { message };
+  loginState = { message };
   clearStatus();
-  forgetResources();
+  clearResources();
   // A user who has just rotated their own key needs the new one to log in again.
   if (!dialog.querySelector("#new-key")) dialog.close();
-  draw();
+  render();
   document.querySelector("#key").focus();
 }
 
@@ -46,14 +46,15 @@ export function loginView() {
     "Use the admin key, which `wxkeeper init` saves in admin.key, or any key with the observe permission.",
     "管理员密钥，或其他有 observe 权限的密钥。`wxkeeper init` 生成的管理员密钥在 admin.key 文件里。",
   );
+  const error = loginState.message && notice("critical", formatMessage(loginState.message));
   const form = element(
     "form.card",
-    { onsubmit: logIn, "aria-busy": login.isBusy && "true" },
+    { onsubmit: logIn, "aria-busy": loginState.isBusy && "true" },
     element("h1", { tabindex: -1 }, t("Log in", "登录")),
     // Password managers need a user name to save a password.
     element("input", { name: "username", autocomplete: "username", value: "wxkeeper", hidden: true }),
-    element("div.field", element("label", { for: "key" }, t("Key", "密钥")), keyInput, small(prose(hint))),
-    element("div", { id: "login-notes", role: "alert" }, login.message && notice("critical", prose(login.message))),
+    element("div.field", element("label", { for: "key" }, t("Key", "密钥")), keyInput, small(formatMessage(hint))),
+    element("div", { id: "login-notes", role: "alert" }, error),
     element("button.primary", { type: "submit" }, t("Log in", "登录")),
   );
   return element("main.login", { key: "login" }, element("div.view-header", brand(), languageButton()), form);
@@ -61,18 +62,18 @@ export function loginView() {
 
 async function logIn(event) {
   event.preventDefault();
-  if (login.isBusy) return;
+  if (loginState.isBusy) return;
   const key = event.target.elements.password.value.trim();
-  login = { isBusy: true };
-  draw();
+  loginState = { isBusy: true };
+  render();
   try {
     await request("POST", "login", { key });
     await confirmSession();
-    login = null;
+    loginState = null;
   } catch (error) {
-    login = { message: error.message };
+    loginState = { message: error.message };
   }
-  draw();
+  render();
 }
 
 /** Detects a dropped cookie, which would otherwise bring back the login form with no explanation. */
@@ -93,6 +94,6 @@ export async function logOut() {
     await request("POST", "logout", {});
     requireLogin();
   } catch (error) {
-    showOutcome(t("Could not log out", "退出失败"), prose(error.message));
+    showOutcome(t("Could not log out", "退出失败"), formatMessage(error.message));
   }
 }

@@ -4,11 +4,11 @@
 // console rebuilds all elements and patches the differences into the document.
 
 import { element, patch } from "../Parts/dom.js";
-import { clock } from "../Parts/format.js";
+import { formatTime } from "../Parts/format.js";
 import { t } from "../Parts/language.js";
-import { draw, setRenderer } from "../Parts/render.js";
+import { render, setRenderer } from "../Parts/render.js";
 import { BASE_URL } from "../Parts/requests.js";
-import { focusView, followRoute, href, route } from "../Parts/route.js";
+import { focusView, handleRouteChange, href, route } from "../Parts/route.js";
 import { pollStatus, status, statusError, statusUpdatedAt } from "../Parts/status.js";
 import { badge, brand, button, icon, languageButton, link, loaded, notice, small } from "../Parts/widgets.js";
 import { appsView, appView } from "../Views/apps.js";
@@ -17,8 +17,8 @@ import { callsView } from "../Views/calls.js";
 import { clientsView, clientView } from "../Views/clients.js";
 import { nodesView } from "../Views/nodes.js";
 import { overviewView } from "../Views/overview.js";
-import { banner, currentConcerns } from "./banner.js";
-import { checkSession, login, loginView, logOut } from "./login.js";
+import { banner, currentProblems } from "./banner.js";
+import { checkSession, loginState, loginView, logOut } from "./login.js";
 
 const TICK_MS = 1000;
 
@@ -48,11 +48,11 @@ function views() {
 
 function renderConsole() {
   document.documentElement.lang = t("en", "zh-CN");
-  if (!login) {
+  if (!loginState) {
     pollStatus();
     checkSession();
   }
-  patch(document.querySelector("#page"), login ? loginView() : frame());
+  patch(document.querySelector("#page"), loginState ? loginView() : layout());
   document.title = pageTitle();
 }
 
@@ -62,11 +62,11 @@ function currentView() {
 
 function pageTitle() {
   if (!status && !statusError) return "wxkeeper";
-  const light = { healthy: "🟢", warning: "🟡", critical: "🔴" }[currentConcerns()[0].level];
-  return `${light} ${route.id || currentView().title} · wxkeeper ${status?.cluster ?? ""}`;
+  const indicator = { healthy: "🟢", warning: "🟡", critical: "🔴" }[currentProblems()[0].level];
+  return `${indicator} ${route.id || currentView().title} · wxkeeper ${status?.cluster ?? ""}`;
 }
 
-function frame() {
+function layout() {
   if (!status) {
     return element("main.waiting", { key: "waiting" }, statusError ? banner() : loaded({}));
   }
@@ -106,7 +106,7 @@ function sidebar(current) {
 
 function footer() {
   const node = status.node.name;
-  const time = clock(statusUpdatedAt);
+  const time = formatTime(statusUpdatedAt);
   const links = ["status", "history", "metrics", "openapi.yaml"].map(path => link(BASE_URL + path, `/${path}`));
   return element("footer", small(t(`Node ${node} · updated ${time}`, `节点 ${node} · 更新于 ${time}`)), links);
 }
@@ -115,13 +115,13 @@ function footer() {
 function tick() {
   if (document.hidden) {
     document.title = `wxkeeper ${status?.cluster ?? ""}`;
-  } else if (!login) {
-    draw();
+  } else if (!loginState) {
+    render();
   }
 }
 
 setRenderer(renderConsole);
-addEventListener("hashchange", followRoute);
+addEventListener("hashchange", handleRouteChange);
 document.addEventListener("visibilitychange", tick);
 setInterval(tick, TICK_MS);
-draw();
+render();

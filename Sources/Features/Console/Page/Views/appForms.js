@@ -1,10 +1,10 @@
 // Adding and removing an app, changing its secret, and forcing a refresh.
 
 import {
-  addEntry, adminPath, choiceField, showField, showForm, showOutcome, textField, typedName,
+  addEntry, adminPath, choiceField, requiredName, showField, showForm, showOutcome, textField,
 } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { duration } from "../Parts/format.js";
+import { formatDuration } from "../Parts/format.js";
 import { appKinds, appLabel } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
 import { canOperate } from "../Parts/permissions.js";
@@ -29,7 +29,7 @@ export function showAddApp() {
   const tickets = ["jsapi", "wx_card", "agent_config"].map(name => [name, name]);
   showForm({
     title: t("Add an app", "添加应用"),
-    verb: t("Add app", "添加"),
+    submitLabel: t("Add app", "添加"),
     content: [
       choiceField("radio", "kind", t("Kind", "类型"), Object.entries(appKinds()), ["official-account"]),
       textField("appid", "AppID", t("For WeCom, any name you choose.", "企业微信应用可填写自定义名称。")),
@@ -39,12 +39,12 @@ export function showAddApp() {
       choiceField("radio", "api", t("Token type", "token 类型"), tokenTypes, ["stable"]),
       choiceField("checkbox", "tickets", t("Tickets to manage", "同时维护的 ticket"), tickets, []),
     ],
-    onChange: showFieldsOfKind,
+    onChange: updateAppFields,
     submit: addApp,
   });
 }
 
-function showFieldsOfKind(form) {
+function updateAppFields(form) {
   const isWeCom = form.elements.kind.value === "wecom";
   showField(form, "corpid", isWeCom);
   showField(form, "api", !isWeCom);
@@ -53,7 +53,7 @@ function showFieldsOfKind(form) {
 }
 
 async function addApp(values, isForced) {
-  const appid = typedName(values, "appid");
+  const appid = requiredName(values, "appid");
   const body = {
     kind: values.get("kind"),
     secret: values.get("secret").trim() || undefined,
@@ -82,7 +82,7 @@ export function showChangeSecret(app) {
   }
   showForm({
     title: t(`Change the secret of ${appLabel(app)}`, `更换 ${appLabel(app)} 的 AppSecret`),
-    verb: t("Change secret", "更换"),
+    submitLabel: t("Change secret", "更换"),
     content: secretField(t("New AppSecret", "新的 AppSecret")),
     submit,
   });
@@ -97,7 +97,7 @@ export function showRemoveApp(app) {
   }
   showForm({
     title: t(`Remove ${appLabel(app)}?`, `删除 ${appLabel(app)}？`),
-    verb: t("Remove", "删除"),
+    submitLabel: t("Remove", "删除"),
     isDangerous: true,
     content: element("p", t(
       "Programs that use this app will fail immediately. To add it again, you will need its AppSecret.",
@@ -109,22 +109,22 @@ export function showRemoveApp(app) {
 
 export function refreshButton(credential) {
   if (!canOperate() || credential.type === "ticket") return null;
-  const verb = credential.error ? t("Retry now", "立即重试") : t("Force a refresh", "强制刷新");
-  return button(verb, () => showRefresh(credential, verb));
+  const submitLabel = credential.error ? t("Retry now", "立即重试") : t("Force a refresh", "强制刷新");
+  return button(submitLabel, () => showRefresh(credential, submitLabel));
 }
 
-function showRefresh(app, verb) {
+function showRefresh(app, submitLabel) {
   async function submit() {
-    const answer = await request("POST", "operate/refresh", { appid: app.appid });
-    const left = duration(answer.expires_in);
-    const title = answer.refreshed
+    const result = await request("POST", "operate/refresh", { appid: app.appid });
+    const left = formatDuration(result.expires_in);
+    const title = result.refreshed
       ? t("Token refreshed", "token 已刷新")
       : t("WeChat returned the same token", "微信返回的仍是原来的 token");
     showOutcome(title, t(`It is valid for ${left}.`, `有效期还剩 ${left}。`));
   }
   showForm({
     title: t(`Fetch a new token for ${appLabel(app)}?`, `为 ${appLabel(app)} 重新获取 token？`),
-    verb,
+    submitLabel,
     content: element("p", t(
       "This counts against WeChat's daily quota. The current token, if any, may stop working within five minutes.",
       "此操作会占用微信的每日调用额度，原有 token 可能在 5 分钟内失效。",

@@ -2,18 +2,18 @@
 
 import { adminPath } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { duration, enumerate, prose } from "../Parts/format.js";
+import { formatDuration, formatList, formatMessage } from "../Parts/format.js";
 import { eventList, historyResource } from "../Parts/history.js";
 import { appKinds, ownerOf, quotaState } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
-import { canChange, readOnlyNote, sourceFact, whereToChange } from "../Parts/permissions.js";
+import { canEdit, editingHint, readOnlyNote, sourceRow } from "../Parts/permissions.js";
 import { resource, withQuery } from "../Parts/requests.js";
 import { callsHref, href, route } from "../Parts/route.js";
-import { appNames, concernsAbout, rememberNames } from "../Parts/status.js";
+import { appNames, problemsAbout, rememberNames } from "../Parts/status.js";
 import { usageCard } from "../Parts/usage.js";
 import {
-  badge, button, card, choiceFilter, code, empty, facts, filterText, link, loaded, meter, notice, PAGE_SIZE, pager,
-  small, table, textFilter, viewHeader,
+  badge, button, card, choiceFilter, code, descriptionList, empty, filterText, link, loaded, notice, PAGE_SIZE, pager,
+  progressBar, small, table, textFilter, viewHeader,
 } from "../Parts/widgets.js";
 import { refreshButton, showAddApp, showChangeSecret, showRemoveApp } from "./appForms.js";
 import { callbackCard } from "./callbackForms.js";
@@ -29,10 +29,10 @@ function credentialState({ appid, state }) {
   if (state === "missing") return ["critical", t("Unavailable", "不可用")];
   if (state === "failing") return ["warning", t("Refresh failing", "刷新失败")];
   if (state === "in-doubt") return ["warning", t("In doubt", "待确认")];
-  if (concernsAbout(appid, "address-rejected").length > 0) return ["critical", t("Calls rejected", "调用被拒")];
-  const [quota] = concernsAbout(appid, "quota-exceeded");
+  if (problemsAbout(appid, "address-rejected").length > 0) return ["critical", t("Calls rejected", "调用被拒")];
+  const [quota] = problemsAbout(appid, "quota-exceeded");
   if (quota) return [quota.level, quotaState(quota)];
-  if (concernsAbout(appid, "calls-failing").length > 0) return ["critical", t("Calls failing", "调用失败")];
+  if (problemsAbout(appid, "calls-failing").length > 0) return ["critical", t("Calls failing", "调用失败")];
   return ["healthy", t("Healthy", "正常")];
 }
 
@@ -44,8 +44,8 @@ function stateCell(credential) {
 function timeLeftCell(credential) {
   if (credential.state === "missing") return "–";
   const tone = credential.state === "healthy" ? "healthy" : "warning";
-  const bar = meter(tone, credential.seconds_left, credential.lifetime_seconds);
-  return [credential.type === "ticket" && "≥ ", duration(credential.seconds_left), bar];
+  const bar = progressBar(tone, credential.seconds_left, credential.lifetime_seconds);
+  return [credential.type === "ticket" && "≥ ", formatDuration(credential.seconds_left), bar];
 }
 
 export function appsView() {
@@ -64,7 +64,7 @@ export function appsView() {
   );
   const subtitle = t("The WeChat accounts whose tokens wxkeeper manages.", "已托管的公众号、小程序和企业微信应用。");
   return [
-    viewHeader(t("Apps", "应用"), subtitle, canChange() && button(t("Add app", "添加应用"), showAddApp, "primary")),
+    viewHeader(t("Apps", "应用"), subtitle, canEdit() && button(t("Add app", "添加应用"), showAddApp, "primary")),
     card("apps", null, null, toolbar, loaded(resource("apps", path, 4000), appTable)),
     readOnlyNote(),
   ];
@@ -93,14 +93,14 @@ export function appView(appid) {
   const settings = resource("app", adminPath("apps", appid), 5000);
   const listing = resource("tokens", withQuery("status", { search: appid, sort: "appid", limit: 200 }), 4000);
   const app = settings.data;
-  const isChangeable = app?.source === "api" && canChange();
+  const isEditable = app?.source === "api" && canEdit();
   const subtitle = [link(href("apps"), t("Apps", "应用")), " / ", code(appid), app && ` · ${appKinds()[app.kind]}`];
   const header = viewHeader(
     app?.name ?? appNames.get(appid) ?? appid,
     subtitle,
     element("a.button", { href: callsHref({ appid }) }, t("View calls", "查看调用")),
-    isChangeable && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app)),
-    isChangeable && button(t("Remove", "删除"), () => showRemoveApp(app), "risky"),
+    isEditable && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app)),
+    isEditable && button(t("Remove", "删除"), () => showRemoveApp(app), "risky"),
   );
   return [
     header,
@@ -109,7 +109,7 @@ export function appView(appid) {
     app && callbackCard(app),
     element(
       "div.columns",
-      card("settings", t("Settings", "配置"), null, loaded(settings, appFacts)),
+      card("settings", t("Settings", "配置"), null, loaded(settings, appDetails)),
       card("history", t("History", "历史记录"), null, loaded(historyResource(appid), appEvents)),
     ),
   ];
@@ -126,7 +126,7 @@ function tokenTable(found, appid) {
     { title: t("Refreshes today", "今日刷新次数"), cell: credential => credential.rotations_today },
     { cell: refreshButton, style: "figure" },
   ];
-  return [failure && notice("warning", prose(failure.summary)), table(credentials, row => row.appid, columns)];
+  return [failure && notice("warning", formatMessage(failure.summary)), table(credentials, row => row.appid, columns)];
 }
 
 function tokenTypeCell(credential) {
@@ -134,17 +134,17 @@ function tokenTypeCell(credential) {
   return [element("b", tokenTypeName(credential)), fingerprint];
 }
 
-function appFacts(app) {
-  const list = facts(
+function appDetails(app) {
+  const list = descriptionList(
     [t("Kind", "类型"), appKinds()[app.kind]],
     [t("Corp ID", "企业 ID"), app.corpid && code(app.corpid)],
-    [t("Tickets", "ticket"), enumerate(app.tickets ?? []) || t("None", "无")],
-    [t("JS-SDK domains", "JS 安全域名"), app["js-domains"] && enumerate(app["js-domains"])],
+    [t("Tickets", "ticket"), formatList(app.tickets ?? []) || t("None", "无")],
+    [t("JS-SDK domains", "JS 安全域名"), app["js-domains"] && formatList(app["js-domains"])],
     [t("Drop-in paths", "兼容接口"), app["drop-in"] && t("Accept the AppSecret too", "也接受 AppSecret")],
-    [t("Redis mirrors", "Redis 镜像"), app.publish && enumerate(app.publish.flatMap(mirrorNames))],
-    sourceFact(app),
+    [t("Redis mirrors", "Redis 镜像"), app.publish && formatList(app.publish.flatMap(mirrorNames))],
+    sourceRow(app),
   );
-  return [list, whereToChange(app, "apps")];
+  return [list, editingHint(app, "apps")];
 }
 
 function appEvents({ rotations, changes = [] }) {

@@ -1,36 +1,36 @@
 // An app's callback settings, and the forms for its keys and subscribers.
 
-import { adminPath, choiceField, showField, showForm, showOutcome, textField, typedList } from "../Parts/dialog.js";
+import { adminPath, choiceField, parseList, showField, showForm, showOutcome, textField } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
 import { appLabel } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
-import { canChange } from "../Parts/permissions.js";
+import { canEdit } from "../Parts/permissions.js";
 import { request } from "../Parts/requests.js";
 import { href } from "../Parts/route.js";
-import { button, card, code, empty, facts, table } from "../Parts/widgets.js";
+import { button, card, code, descriptionList, empty, table } from "../Parts/widgets.js";
 import { subscriberCell } from "./callbacks.js";
 
 export function callbackCard(app) {
-  const isChangeable = app.source === "api" && canChange();
+  const isEditable = app.source === "api" && canEdit();
   const controls = element(
     "div.actions",
     app.callback && element("a.button", { href: href("callbacks") }, t("View backlog", "查看积压")),
-    isChangeable && button(t("Set keys", "设置密钥"), () => showSetCallback(app)),
-    isChangeable && app.callback && button(t("Add subscriber", "添加订阅方"), () => showAddSubscriber(app)),
+    isEditable && button(t("Set keys", "设置密钥"), () => showSetCallback(app)),
+    isEditable && app.callback && button(t("Add subscriber", "添加订阅方"), () => showAddSubscriber(app)),
   );
   if (!app.callback) {
     return card("callback", t("Callback", "回调"), controls, empty(t("No callback is configured.", "未配置回调。")));
   }
 
   const { mode, subscribers } = app.callback;
-  const settings = facts(
+  const settings = descriptionList(
     [t("Callback path", "回调路径"), code(`/callback/${app.appid}`)],
     [t("Mode", "加密方式"), mode === "plain" ? t("Plain", "明文模式") : t("Safe", "安全模式")],
   );
   const removeButton = row => button(t("Unsubscribe", "取消订阅"), () => showRemoveSubscriber(app, row.id), "risky");
   const list = subscribers.length > 0 && table(subscribers, row => row.id, [
     { title: t("Subscriber", "订阅方"), cell: subscriberCell, style: "wide" },
-    { cell: row => isChangeable && removeButton(row), style: "figure" },
+    { cell: row => isEditable && removeButton(row), style: "figure" },
   ]);
   return card("callback", t("Callback", "回调"), controls, settings, list);
 }
@@ -50,7 +50,7 @@ function isPlainChosen(form) {
 }
 
 /** The fields that were filled in. */
-function typedFields(values, ...names) {
+function filledFields(values, ...names) {
   return Object.fromEntries(names.map(name => [name, values.get(name).trim()]).filter(([, text]) => text));
 }
 
@@ -61,7 +61,7 @@ async function putCallback(app, callback, title) {
     showOutcome(title, t("This takes effect with the next push.", "从下一条推送开始生效。"), pending);
   } catch (error) {
     // Form fields are named after the last component of the key.
-    for (const problem of error.answer?.problems ?? []) {
+    for (const problem of error.body?.problems ?? []) {
       problem.key = problem.key?.replace(/^callback\.(subscribers\[\d+\]\.)?/, "");
     }
     throw error;
@@ -75,13 +75,13 @@ function showSetCallback(app) {
   ];
 
   function submit(values) {
-    const keys = typedFields(values, "token", "aes-key");
+    const keys = filledFields(values, "token", "aes-key");
     const mode = values.get("mode") === "plain" ? { mode: "plain", "aes-key": null } : { mode: null };
     return putCallback(app, { ...keys, ...mode }, t("Keys saved", "密钥已保存"));
   }
   showForm({
     title: t(`Callback keys for ${appLabel(app)}`, `${appLabel(app)} 的回调密钥`),
-    verb: t("Save", "保存"),
+    submitLabel: t("Save", "保存"),
     content: [
       callbackKeyFields(t("Copy it from WeChat's console. It will not be shown again.", "与微信后台一致，保存后不再显示。")),
       modeField(app, modes, app.callback?.mode ?? "safe"),
@@ -115,18 +115,18 @@ function showAddSubscriber(app) {
   function submit(values) {
     const destination = values.get("delivery") === "url" ? ["url", "replies"] : ["client"];
     const keys = values.get("mode") === "plain" ? ["token"] : ["token", "aes-key"];
-    const subscriber = typedFields(values, "id", ...keys, ...destination);
+    const subscriber = filledFields(values, "id", ...keys, ...destination);
     // A subscriber without a `mode` follows its app, so we save the choice whenever either is in plain mode.
     if ([values.get("mode"), app.callback.mode].includes("plain")) subscriber.mode = values.get("mode");
     // Without a `token`, a subscriber of the same name and destination would keep its secrets.
     subscriber.token ??= null;
-    subscriber.types = typedList(values.get("types")) ?? undefined;
+    subscriber.types = parseList(values.get("types")) ?? undefined;
     const others = ids.filter(id => id !== subscriber.id);
     return putCallback(app, { subscribers: [...others, subscriber] }, t("Subscriber added", "订阅方已添加"));
   }
   showForm({
     title: t(`Add a subscriber to ${appLabel(app)}`, `为 ${appLabel(app)} 添加订阅方`),
-    verb: t("Add subscriber", "添加"),
+    submitLabel: t("Add subscriber", "添加"),
     content: [
       textField("id", t("Name", "名称"), t("This replaces a subscriber of the same name.", "同名的订阅方会被替换。")),
       choiceField("radio", "delivery", t("Delivery", "接收方式"), deliveries, ["url"]),
@@ -146,7 +146,7 @@ function showRemoveSubscriber(app, id) {
   const others = app.callback.subscribers.map(subscriber => subscriber.id).filter(other => other !== id);
   showForm({
     title: t(`Unsubscribe ${id}?`, `取消 ${id} 的订阅？`),
-    verb: t("Unsubscribe", "取消订阅"),
+    submitLabel: t("Unsubscribe", "取消订阅"),
     isDangerous: true,
     content: element("p", t(
       "It will receive no more events. Its backlog is kept for three days, in case you add it again.",

@@ -2,7 +2,7 @@
 
 import { showForm, showOutcome } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { ago, clock, enumerate, MINUTE_MS, number, percent, prose } from "../Parts/format.js";
+import { formatList, formatMessage, formatNumber, formatTime, MINUTE_MS, percent, timeAgo } from "../Parts/format.js";
 import { appLink } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
 import { canOperate } from "../Parts/permissions.js";
@@ -14,7 +14,7 @@ import {
 
 const LATE_MS = 5 * MINUTE_MS;
 const RECENT_EVENT_COUNT = 20;
-const INBOX_CONCERNS = ["events-waiting", "events-lost", "replies-failing", "inbox-filling", "inbox-failing"];
+const INBOX_PROBLEMS = ["events-waiting", "events-lost", "replies-failing", "inbox-filling", "inbox-failing"];
 
 export function callbacksView() {
   const inbox = resource("inbox", "inbox", 1900);
@@ -26,9 +26,9 @@ export function callbacksView() {
   ];
 }
 
-/** The banner's link to this view, if the concern is about callbacks. */
-export function subscribersLink(concern) {
-  if (!INBOX_CONCERNS.includes(concern.code) || route.view === "callbacks") return null;
+/** The banner's link to this view, if the problem is about callbacks. */
+export function subscribersLink(problem) {
+  if (!INBOX_PROBLEMS.includes(problem.code) || route.view === "callbacks") return null;
   return element("p", element("a.button", { href: href("callbacks") }, t("Subscribers", "查看订阅方")));
 }
 
@@ -51,17 +51,17 @@ function subscriberTable({ subscribers, error, spooled }) {
     { title: t("Subscriber", "订阅方"), cell: subscriberCell, style: "wide" },
     { title: t("App", "应用"), cell: row => link(href("apps", row.appid), row.name ?? row.appid) },
     { title: t("Backlog", "积压"), cell: backlogCell },
-    { title: t("Oldest event", "最早的事件"), cell: row => row.oldest_at ? ago(row.oldest_at) : "–" },
+    { title: t("Oldest event", "最早的事件"), cell: row => row.oldest_at ? timeAgo(row.oldest_at) : "–" },
     { title: t("Last error", "最近的错误"), cell: lastErrorCell },
     { cell: row => !error && backlogButtons(row), style: "wide" },
   ];
   const spoolNote = t(
-    `Events not in Redis: ${number(spooled)}. Each exists only on the disk of the node that received it.`,
+    `Events not in Redis: ${formatNumber(spooled)}. Each exists only on the disk of the node that received it.`,
     `有 ${spooled} 个事件不在 Redis 里，只保存在接收它的节点的磁盘上。`,
   );
   const errorNote = t(" Events on other nodes are not shown.", "其他节点上的事件暂时无法显示。");
   return [
-    error && notice("warning", prose(error), errorNote),
+    error && notice("warning", formatMessage(error), errorNote),
     spooled > 0 && notice("warning", spoolNote),
     table(shown, row => `${row.appid}/${row.id}/${row.corpid}`, columns),
     footer,
@@ -72,23 +72,23 @@ export function subscriberCell({ id, url, client, replies, types = [], removed }
   if (removed) return [element("b", id), " ", badge("", t("removed", "已删除"))];
   const role = { true: t("replies", "负责回复"), only: t("reply only", "仅透传回复") }[replies];
   const destination = url ? code(url) : [t("Pulled by ", "拉取方："), link(href("clients", client), client)];
-  const filter = types.length > 0 && small(enumerate(types));
+  const filter = types.length > 0 && small(formatList(types));
   return [element("b", id), " ", role && badge("accent", role), small(destination), filter];
 }
 
 function backlogCell({ backlog, oldest_at: oldestAt, lost }) {
   const isLate = now() - new Date(oldestAt) >= LATE_MS;
-  const losses = lost > 0 && small(element("b.failed", t(`${number(lost)} lost`, `已丢失 ${lost} 个`)));
+  const losses = lost > 0 && small(element("b.failed", t(`${formatNumber(lost)} lost`, `已丢失 ${lost} 个`)));
   if (backlog === 0) return [badge("healthy", t("None", "无")), losses];
-  return [badge(isLate ? "critical" : "warning", number(backlog)), losses];
+  return [badge(isLate ? "critical" : "warning", formatNumber(backlog)), losses];
 }
 
 /** Shows the advice only while there is a backlog or the error is recent. */
 function lastErrorCell({ last_error: error, backlog, problem }) {
-  if (problem) return element("span.failed", prose(problem));
+  if (problem) return element("span.failed", formatMessage(problem));
   if (!error) return "–";
   const isCurrent = backlog > 0 || now() - new Date(error.at) < LATE_MS;
-  return [prose(error.summary), small(ago(error.at)), isCurrent && small(prose(error.advice))];
+  return [formatMessage(error.summary), small(timeAgo(error.at)), isCurrent && small(formatMessage(error.advice))];
 }
 
 function backlogButtons(row) {
@@ -105,7 +105,7 @@ function recentEventTable({ recent, error }) {
   return table(recent.slice(0, RECENT_EVENT_COUNT), event => `${event.id} ${event.received_at}`, [
     { title: t("Event", "事件"), cell: event => [element("b", event.type), small("id ", code(event.id))], style: "wide" },
     { title: t("App", "应用"), cell: event => appLink(event.appid) },
-    { title: t("Time", "时间"), cell: event => clock(event.received_at) },
+    { title: t("Time", "时间"), cell: event => formatTime(event.received_at) },
   ]);
 }
 
@@ -116,7 +116,7 @@ function showRetryEvents({ appid, id }) {
   }
   showForm({
     title: t(`Retry delivery to ${id} now?`, `立即重试 ${id} 积压的事件？`),
-    verb: t("Retry now", "立即重试"),
+    submitLabel: t("Retry now", "立即重试"),
     content: element("p", t(
       "Events that were pulled but not acknowledged will also be redelivered.",
       "已拉取但尚未确认的事件也会再次投递。",
@@ -128,7 +128,7 @@ function showRetryEvents({ appid, id }) {
 function showDiscardEvents({ appid, id, corpid }) {
   async function submit() {
     const { discarded, pending } = await request("POST", "operate/events/discard", { appid, subscriber: id, corpid });
-    const text = t(`Events discarded: ${number(discarded)}.`, `共丢弃 ${discarded} 个事件。`);
+    const text = t(`Events discarded: ${formatNumber(discarded)}.`, `共丢弃 ${discarded} 个事件。`);
     if (pending.length === 0) return showOutcome(t("Backlog discarded", "积压已清空"), text);
     showOutcome(t("Some nodes did not respond", "部分节点没有响应"), text + t(
       ` Events on these nodes will be delivered when they return: ${pending.join(", ")}.`,
@@ -137,7 +137,7 @@ function showDiscardEvents({ appid, id, corpid }) {
   }
   showForm({
     title: t(`Discard all pending events for ${id}?`, `丢弃 ${id} 积压的全部事件？`),
-    verb: t("Discard", "清空积压"),
+    submitLabel: t("Discard", "清空积压"),
     isDangerous: true,
     content: element("p", t(
       "WeChat will not send them again. Other subscribers are not affected.",

@@ -1,13 +1,13 @@
 // The log of gateway calls and logins, with explanations of their errors.
 
 import { element } from "../Parts/dom.js";
-import { clock, number, prose } from "../Parts/format.js";
+import { formatMessage, formatNumber, formatTime } from "../Parts/format.js";
 import { appLink, clientLink } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
 import { resource, withQuery } from "../Parts/requests.js";
 import { href, hrefWith, route, setFilters } from "../Parts/route.js";
 import {
-  badge, button, card, choiceFilter, code, empty, filterText, groups, link, loaded, small, table, textFilter,
+  badge, button, card, choiceFilter, code, empty, filterText, groupBy, link, loaded, small, table, textFilter,
   viewHeader,
 } from "../Parts/widgets.js";
 
@@ -62,7 +62,7 @@ function callList({ calls, explanations }, limit, isFiltered) {
     { title: t("Path and rid", "接口和 rid"), cell: callPathCell, style: "wide" },
     { title: t("Client", "客户端"), cell: call => clientLink(call.client) },
     { title: t("App", "应用"), cell: call => appLink(call.appid) },
-    { title: t("Duration", "耗时"), cell: call => `${number(call.ms)} ms`, style: "figure" },
+    { title: t("Duration", "耗时"), cell: call => `${formatNumber(call.ms)} ms`, style: "figure" },
   ];
   const key = call => [call.at, call.node, call.client, call.path, call.rid, call.ms].join(" ");
   return [failureExplanations(calls, explanations), table(calls, key, columns), moreCalls(calls.length, limit)];
@@ -82,7 +82,7 @@ function noCallsText(isFiltered) {
 }
 
 function callTimeCell(call) {
-  return [element("time", { title: call.at }, clock(call.at)), small(t("on ", "节点 "), call.node)];
+  return [element("time", { title: call.at }, formatTime(call.at)), small(t("on ", "节点 "), call.node)];
 }
 
 function callPathCell(call) {
@@ -98,7 +98,7 @@ function resultCell(call, explanations) {
 
 /** Each kind of failure in the list is explained once, the most frequent first. */
 function failureExplanations(calls, explanations = {}) {
-  const kinds = groups(calls.filter(hasFailed), failureCode).sort((one, other) => other.length - one.length);
+  const kinds = groupBy(calls.filter(hasFailed), failureCode).sort((one, other) => other.length - one.length);
   if (kinds.length === 0) return null;
   const items = kinds.map(([call]) => explanationItem(call, explanations));
   const rest = items.splice(MAX_EXPLANATIONS);
@@ -122,7 +122,7 @@ function explanationItem(call, explanations) {
   const explanation = explanations[name] ?? (call.error ? own : unknown);
   const label = badge("critical", name);
   const filter = call.errcode ? link(hrefWith({ errcode: call.errcode }), label) : label;
-  return element("p", { key: name }, filter, element("span", prose(explanation)));
+  return element("p", { key: name }, filter, element("span", formatMessage(explanation)));
 }
 
 function moreCalls(count, limit) {

@@ -1,25 +1,25 @@
 // Adding, editing and revoking a client, and rotating its key.
 
 import {
-  addEntry, adminPath, choiceField, mistakeIn, showField, showForm, showOutcome, textField, typedList, typedName,
+  addEntry, adminPath, choiceField, fieldError, parseList, requiredName, showField, showForm, showOutcome, textField,
 } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { ago } from "../Parts/format.js";
+import { timeAgo } from "../Parts/format.js";
 import { ownerOf } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
-import { clientRights } from "../Parts/permissions.js";
+import { allPermissions } from "../Parts/permissions.js";
 import { request } from "../Parts/requests.js";
 import { href } from "../Parts/route.js";
 import { appNames, status } from "../Parts/status.js";
 import { code, notice } from "../Parts/widgets.js";
-import { lastSighting } from "./keys.js";
+import { lastUse } from "./keys.js";
 import { showNewKey } from "./newKey.js";
 
 const LIMIT_NAMES = ["reads", "reports", "calls"];
 
 export function showAddClient() {
   async function submit(values) {
-    const id = typedName(values, "id");
+    const id = requiredName(values, "id");
     const client = await addEntry(adminPath("clients", id), "id", clientSettings(values));
     location.hash = href("clients", id);
     showNewKey(t(`Added ${id}`, `已添加 ${id}`), client);
@@ -28,9 +28,9 @@ export function showAddClient() {
   const defaults = { apps: [], can: ["read", "refresh"] };
   showForm({
     title: t("Add a client", "添加客户端"),
-    verb: t("Add client", "添加"),
+    submitLabel: t("Add client", "添加"),
     content: [textField("id", t("Name", "名称"), hint), clientFields(defaults)],
-    onChange: showFieldsOfRights,
+    onChange: updateClientFields,
     submit,
   });
 }
@@ -47,9 +47,9 @@ export function showEditClient(client) {
   }
   showForm({
     title: t(`Edit ${client.id}`, `编辑 ${client.id}`),
-    verb: t("Save", "保存"),
+    submitLabel: t("Save", "保存"),
     content: clientFields(client),
-    onChange: showFieldsOfRights,
+    onChange: updateClientFields,
     submit,
   });
 }
@@ -58,7 +58,7 @@ function clientFields(client) {
   const scopes = [["some", t("Selected apps", "指定应用")], ["all", t("All current and future apps", "全部应用（含以后添加的）")]];
   const hasAllApps = client.apps === "all";
   return [
-    choiceField("checkbox", "can", t("Permissions", "权限"), clientRights(), client.can),
+    choiceField("checkbox", "can", t("Permissions", "权限"), allPermissions(), client.can),
     choiceField("radio", "scope", t("Apps", "可访问的应用"), scopes, [hasAllApps ? "all" : "some"]),
     appsField(hasAllApps ? [] : client.apps),
     restrictionFields(client),
@@ -103,11 +103,11 @@ function restrictionFields({ calls, from, limits = {} }) {
   );
 }
 
-function mayCall(rights) {
-  return rights.includes("call") || rights.includes("admin");
+function mayCall(permissions) {
+  return permissions.includes("call") || permissions.includes("admin");
 }
 
-function showFieldsOfRights(form) {
+function updateClientFields(form) {
   const values = new FormData(form);
   showField(form, "apps", values.get("scope") === "some");
   showField(form, "calls", mayCall(values.getAll("can")));
@@ -116,19 +116,19 @@ function showFieldsOfRights(form) {
 /** The form as a merge patch, in which null resets a key. */
 function clientSettings(values) {
   const can = values.getAll("can");
-  const chosenApps = typedList(values.getAll("apps").join(" ")) ?? [];
+  const chosenApps = parseList(values.getAll("apps").join(" ")) ?? [];
   const apps = values.get("scope") === "all" ? "all" : chosenApps;
-  const needsApp = can.some(right => ["read", "refresh", "call", "login", "listen"].includes(right));
+  const needsApp = can.some(permission => ["read", "refresh", "call", "login", "listen"].includes(permission));
   if (needsApp && apps.length === 0) {
-    throw mistakeIn("apps", t("These permissions require at least one app.", "所选权限至少需要一个应用。"));
+    throw fieldError("apps", t("These permissions require at least one app.", "所选权限至少需要一个应用。"));
   }
 
   const rates = LIMIT_NAMES.map(name => [name, values.get(`limits.${name}`).trim() || null]);
   return {
     can,
     apps,
-    calls: mayCall(can) ? typedList(values.get("calls")) : null,
-    from: typedList(values.get("from")),
+    calls: mayCall(can) ? parseList(values.get("calls")) : null,
+    from: parseList(values.get("from")),
     limits: Object.fromEntries(rates),
   };
 }
@@ -142,10 +142,10 @@ function ownKeyWarning(client) {
 
 export function showRotateKey(client) {
   async function submit(values) {
-    const answer = await request("POST", `${adminPath("clients", client.id)}/rotate`, { grace: values.get("grace") });
-    showNewKey(t(`New key for ${client.id}`, `${client.id} 的新密钥`), answer);
+    const result = await request("POST", `${adminPath("clients", client.id)}/rotate`, { grace: values.get("grace") });
+    showNewKey(t(`New key for ${client.id}`, `${client.id} 的新密钥`), result);
   }
-  const graces = [
+  const gracePeriods = [
     ["0s", t("Now", "立即失效"), t("If it has leaked", "适用于密钥已泄露")],
     ["1h", t("In an hour", "1 小时后")],
     ["24h", t("In a day", "1 天后")],
@@ -154,13 +154,13 @@ export function showRotateKey(client) {
   ];
   showForm({
     title: t(`Rotate the key for ${client.id}`, `更换 ${client.id} 的密钥`),
-    verb: t("Generate key", "生成新密钥"),
+    submitLabel: t("Generate key", "生成新密钥"),
     content: [
       element("p", t(
         "Both keys work until the old one expires. The console shows which programs still use it.",
         "旧密钥失效前，新旧密钥都能使用。控制台会列出仍在使用旧密钥的程序。",
       )),
-      choiceField("radio", "grace", t("Old key expires", "旧密钥何时失效"), graces, ["24h"]),
+      choiceField("radio", "grace", t("Old key expires", "旧密钥何时失效"), gracePeriods, ["24h"]),
       ownKeyWarning(client),
     ],
     submit,
@@ -176,17 +176,17 @@ export function showRevokeClient(client) {
       : t("Its keys and passes are permanently revoked.", "该客户端的密钥和通行证已永久失效。");
     showOutcome(t(`Revoked ${client.id}`, `已吊销 ${client.id}`), text, pending);
   }
-  const sighting = lastSighting(client);
+  const use = lastUse(client);
   showForm({
     title: t(`Revoke ${client.id}?`, `吊销 ${client.id}？`),
-    verb: t("Revoke", "吊销"),
+    submitLabel: t("Revoke", "吊销"),
     isDangerous: true,
     content: [
       element("p", t(
         "All its keys and passes stop working immediately on every node. This cannot be undone.",
         "该客户端的所有密钥和通行证会在全部节点上立即失效，且无法恢复。",
       )),
-      sighting && element("p", t("Last seen: ", "最近活跃："), ago(sighting.at), " · ", code(sighting.address)),
+      use && element("p", t("Last seen: ", "最近活跃："), timeAgo(use.at), " · ", code(use.address)),
       ownKeyWarning(client),
     ],
     submit,

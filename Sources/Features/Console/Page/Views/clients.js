@@ -2,28 +2,28 @@
 
 import { adminPath } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { ago, enumerate, number } from "../Parts/format.js";
+import { formatList, formatNumber, timeAgo } from "../Parts/format.js";
 import { appLink, clientLink } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
-import { canChange, clientRights, readOnlyNote, sourceFact, whereToChange } from "../Parts/permissions.js";
+import { allPermissions, canEdit, editingHint, readOnlyNote, sourceRow } from "../Parts/permissions.js";
 import { resource } from "../Parts/requests.js";
 import { callsHref, href, route } from "../Parts/route.js";
 import { status } from "../Parts/status.js";
 import { usageCard } from "../Parts/usage.js";
 import {
-  badge, button, card, choiceFilter, code, empty, facts, filterText, link, loaded, notice, paginate, small, table,
-  textFilter, viewHeader,
+  badge, button, card, choiceFilter, code, descriptionList, empty, filterText, link, loaded, notice, paginate, small,
+  table, textFilter, viewHeader,
 } from "../Parts/widgets.js";
 import { showAddClient, showEditClient, showRevokeClient, showRotateKey } from "./clientForms.js";
 import {
-  hasWorkingKey, keyEnd, keyTable, lacksSightings, lastSighting, noSighting, oldKeyUses, sightingsOf,
+  hasValidKey, isKeyUsageUnknown, keyExpiry, keyTable, keyUses, lastUse, oldKeyUses, unusedLabel,
 } from "./keys.js";
 
 const MAX_OLD_KEY_NOTES = 5;
 
-function rightBadges(client) {
-  const held = clientRights().filter(([right]) => client.can.includes(right));
-  return element("span.tags", held.map(([, label, title]) => element("span.tag", { title }, label)));
+function permissionBadges(client) {
+  const granted = allPermissions().filter(([permission]) => client.can.includes(permission));
+  return element("span.tags", granted.map(([, label, title]) => element("span.tag", { title }, label)));
 }
 
 function appsOfClient(client, limit) {
@@ -48,7 +48,7 @@ export function clientsView() {
     choiceFilter("sort", t("Sort", "排序"), orders),
   );
   const subtitle = t("The programs and people that hold a key.", "持有密钥的业务程序和运维人员。");
-  const addButton = canChange() && button(t("Add client", "添加客户端"), showAddClient, "primary");
+  const addButton = canEdit() && button(t("Add client", "添加客户端"), showAddClient, "primary");
   return [
     viewHeader(t("Clients", "客户端"), subtitle, addButton),
     clients.data && oldKeyNotice(clients.data.clients),
@@ -58,26 +58,26 @@ export function clientsView() {
 }
 
 function oldKeyNotice(clients) {
-  if (clients.some(lacksSightings)) {
+  if (clients.some(isKeyUsageUnknown)) {
     return notice("warning", t("Key usage is temporarily unavailable.", "暂时无法读取各密钥的使用情况。"));
   }
-  const behind = clients.filter(client => oldKeyUses(client).length > 0);
-  if (behind.length === 0) return null;
-  const unlisted = behind.length - MAX_OLD_KEY_NOTES;
+  const unmigrated = clients.filter(client => oldKeyUses(client).length > 0);
+  if (unmigrated.length === 0) return null;
+  const unlisted = unmigrated.length - MAX_OLD_KEY_NOTES;
   return element(
     "div.notice.warning",
     { id: "old-keys" },
     element("b", t("These programs still use an old key", "以下程序还在使用旧密钥")),
-    behind.slice(0, MAX_OLD_KEY_NOTES).map(oldKeyNote),
+    unmigrated.slice(0, MAX_OLD_KEY_NOTES).map(oldKeyNote),
     unlisted > 0 && element("p", t(`…and ${unlisted} more, marked below.`, `另有 ${unlisted} 个，已在下表中标出。`)),
   );
 }
 
 function oldKeyNote(client) {
   const uses = oldKeyUses(client).map(use => {
-    return [t(" from ", " 来自 "), code(use.address), t(" (", "（"), ago(use.at), t(")", "）")];
+    return [t(" from ", " 来自 "), code(use.address), t(" (", "（"), timeAgo(use.at), t(")", "）")];
   });
-  const expiry = keyEnd(oldKeyUses(client)[0].key);
+  const expiry = keyExpiry(oldKeyUses(client)[0].key);
   const note = expiry && small(t("The old key ", "旧密钥："), expiry);
   return element("p", { key: client.id }, clientLink(client.id), uses, note);
 }
@@ -89,7 +89,7 @@ function clientTable(clients, usage) {
     ...client,
     calls: totals.get(client.id)?.calls ?? 0,
     failed: totals.get(client.id)?.failed ?? 0,
-    lastSighting: lastSighting(client),
+    lastUse: lastUse(client),
     usesOldKey: oldKeyUses(client).length > 0,
   }));
   if (rows.length === 0) return empty(t("No matching clients.", "没有匹配的客户端。"));
@@ -98,7 +98,7 @@ function clientTable(clients, usage) {
   const usageCell = client => usage ? callsTodayCell(client) : "–";
   const columns = [
     { title: t("Client", "客户端"), cell: clientNameCell, style: "wide" },
-    { title: t("Permissions", "权限"), cell: rightBadges },
+    { title: t("Permissions", "权限"), cell: permissionBadges },
     { title: t("Apps", "应用"), cell: client => appsOfClient(client, 2) },
     { title: t("Last seen", "最近活跃"), cell: lastSeenCell },
     { title: t("Calls and reads today", "今日调用和读取"), cell: usageCell, style: "figure" },
@@ -108,13 +108,13 @@ function clientTable(clients, usage) {
 
 function matchesClient(client, search) {
   if (!search) return true;
-  const addresses = client.keys.flatMap(key => sightingsOf(key).map(sighting => sighting.address));
+  const addresses = client.keys.flatMap(key => keyUses(key).map(use => use.address));
   const words = [client.id, client.apps, client.can, addresses, client.keys.map(key => key.id)].flat();
   return words.some(word => word.toLowerCase().includes(search));
 }
 
 function compareClients(one, other) {
-  const seenAt = client => Date.parse(client.lastSighting?.at) || 0;
+  const seenAt = client => Date.parse(client.lastUse?.at) || 0;
   const byName = one.id < other.id ? -1 : 1;
   switch (route.filters.sort) {
     case "calls":
@@ -133,51 +133,51 @@ function clientNameCell(client) {
     link(href("clients", client.id), element("b", client.id)),
     " ",
     client.usesOldKey && badge("warning", t("Old key in use", "旧密钥仍在使用")),
-    !hasWorkingKey(client) && badge("", t("No valid key", "密钥已失效")),
+    !hasValidKey(client) && badge("", t("No valid key", "密钥已失效")),
     client.id === status.client && badge("", t("You", "当前登录")),
   ];
 }
 
 function lastSeenCell(client) {
-  const sighting = client.lastSighting;
-  if (!sighting) return noSighting(client);
-  return [ago(sighting.at), small(code(sighting.address))];
+  const use = client.lastUse;
+  if (!use) return unusedLabel(client);
+  return [timeAgo(use.at), small(code(use.address))];
 }
 
 function callsTodayCell({ calls, failed }) {
-  const text = element("span.failed", t(`${number(failed)} failed`, `失败 ${number(failed)}`));
-  return [number(calls), failed > 0 && small(text)];
+  const text = element("span.failed", t(`${formatNumber(failed)} failed`, `失败 ${formatNumber(failed)}`));
+  return [formatNumber(calls), failed > 0 && small(text)];
 }
 
 export function clientView(id) {
   const settings = resource("client", adminPath("clients", id), 4000);
   const client = settings.data;
-  const isChangeable = client?.source === "api" && canChange();
-  const isRevocable = client && canChange() && (isChangeable || hasWorkingKey(client));
+  const isEditable = client?.source === "api" && canEdit();
+  const isRevocable = client && canEdit() && (isEditable || hasValidKey(client));
   const header = viewHeader(
     id,
     [link(href("clients"), t("Clients", "客户端")), " / ", id],
     element("a.button", { href: callsHref({ client: id }) }, t("View calls", "查看调用")),
-    isChangeable && button(t("Edit", "编辑"), () => showEditClient(client)),
-    isChangeable && button(t("Rotate key", "更换密钥"), () => showRotateKey(client)),
+    isEditable && button(t("Edit", "编辑"), () => showEditClient(client)),
+    isEditable && button(t("Rotate key", "更换密钥"), () => showRotateKey(client)),
     isRevocable && button(t("Revoke", "吊销"), () => showRevokeClient(client), "risky"),
   );
   return [
     header,
     card("keys", t("Keys", "密钥"), null, loaded(settings, keyTable)),
     usageCard({ client: id }),
-    client && card("settings", t("Settings", "配置"), null, clientFacts(client), whereToChange(client, "clients")),
+    client && card("settings", t("Settings", "配置"), null, clientDetails(client), editingHint(client, "clients")),
   ];
 }
 
-function clientFacts(client) {
+function clientDetails(client) {
   const limits = Object.entries(client.limits ?? {}).map(([name, rate]) => `${name} ${rate}`);
-  return facts(
-    [t("Permissions", "权限"), rightBadges(client)],
+  return descriptionList(
+    [t("Permissions", "权限"), permissionBadges(client)],
     [t("Apps", "应用"), appsOfClient(client, 100)],
-    [t("Allowed paths", "允许的接口"), client.calls && enumerate(client.calls)],
-    [t("Allowed addresses", "允许的来源地址"), client.from ? enumerate(client.from) : t("Any", "不限")],
-    [t("Limits per node", "单节点频率上限"), limits.length > 0 && enumerate(limits)],
-    sourceFact(client),
+    [t("Allowed paths", "允许的接口"), client.calls && formatList(client.calls)],
+    [t("Allowed addresses", "允许的来源地址"), client.from ? formatList(client.from) : t("Any", "不限")],
+    [t("Limits per node", "单节点频率上限"), limits.length > 0 && formatList(limits)],
+    sourceRow(client),
   );
 }

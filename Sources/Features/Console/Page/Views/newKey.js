@@ -9,15 +9,15 @@ import { status } from "../Parts/status.js";
 import { copyable, small } from "../Parts/widgets.js";
 
 export function showNewKey(title, client) {
-  const recipes = recipesFor(client);
+  const snippets = snippetsFor(client);
   const example = element("div");
-  const choice = element("select", { id: "snippet-type" }, recipes.map(recipe => element("option", recipe.name)));
-  function showRecipe() {
-    const { lines, note } = recipes[choice.selectedIndex];
+  const choice = element("select", { id: "snippet-type" }, snippets.map(snippet => element("option", snippet.name)));
+  function showSnippet() {
+    const { lines, note } = snippets[choice.selectedIndex];
     example.replaceChildren(copyable("snippet", lines.join("\n")), small(note));
   }
-  choice.onchange = showRecipe;
-  if (recipes.length > 0) showRecipe();
+  choice.onchange = showSnippet;
+  if (snippets.length > 0) showSnippet();
 
   const label = element("label", { for: "snippet-type" }, t("Paste into your program", "粘贴到程序里"));
   showDialog(
@@ -25,29 +25,29 @@ export function showNewKey(title, client) {
     element("p", t("Copy the key now. It will not be shown again.", "请立即复制并妥善保存，密钥只显示这一次。")),
     copyable("new-key", client.key),
     pendingNotice(client.pending),
-    recipes.length > 0 && element("div.snippets", element("div.card-header", label, choice), example),
+    snippets.length > 0 && element("div.snippets", element("div.card-header", label, choice), example),
     element("div.actions", closeButton(t("I have saved the key", "我已保存"), "primary")),
   );
   dialog.querySelector(".copyable button").focus();
 }
 
 /** The snippets, as `{ name, lines, note }`, that work with the client's permissions. */
-function recipesFor(client) {
-  const can = right => client.can.includes(right) || client.can.includes("admin");
+function snippetsFor(client) {
+  const can = permission => client.can.includes(permission) || client.can.includes("admin");
   const appid = exampleAppID(client);
   const kind = status.apps.find(app => app.appid === appid)?.kind;
   const setup = { url: BASE_URL.slice(0, -1), key: client.key, appid, kind };
   const isWeCom = kind === "wecom";
 
-  const recipes = [];
+  const snippets = [];
   if (can("call")) {
-    recipes.push(gatewayCurl(setup, client), ...(isWeCom ? weComGatewayRecipes(setup) : gatewayRecipes(setup)));
+    snippets.push(gatewayCurl(setup, client), ...(isWeCom ? weComGatewaySnippets(setup) : gatewaySnippets(setup)));
   }
-  if (can("read")) recipes.push(tokenCurl(setup));
-  if (can("read") && can("refresh")) recipes.push(...hookRecipes(setup));
-  if (can("login") && !isWeCom) recipes.push(loginCurl(setup));
-  if (can("observe")) recipes.push(commandRecipe(setup));
-  return recipes;
+  if (can("read")) snippets.push(tokenCurl(setup));
+  if (can("read") && can("refresh")) snippets.push(...hookSnippets(setup));
+  if (can("login") && !isWeCom) snippets.push(loginCurl(setup));
+  if (can("observe")) snippets.push(commandSnippet(setup));
+  return snippets;
 }
 
 function exampleAppID(client) {
@@ -86,7 +86,7 @@ function loginCurl({ url, key, appid, kind }) {
   };
 }
 
-function commandRecipe({ url, key }) {
+function commandSnippet({ url, key }) {
   return {
     name: t("The wxkeeper command", "wxkeeper 命令行"),
     lines: [`export WXKEEPER_URL=${url}`, `export WXKEEPER_KEY=${key}`, "wxkeeper status"],
@@ -94,7 +94,7 @@ function commandRecipe({ url, key }) {
   };
 }
 
-function gatewayRecipe(sdk, lines, caveat = "") {
+function gatewaySnippet(sdk, lines, caveat = "") {
   const note = t(
     `Use the key in place of the AppSecret. Clear the SDK's token cache once. ${caveat}`,
     `用这个密钥代替 AppSecret，并清空一次 SDK 的 token 缓存。${caveat}`,
@@ -102,8 +102,8 @@ function gatewayRecipe(sdk, lines, caveat = "") {
   return { name: t(`${sdk}, through the gateway`, `${sdk}：走网关`), lines, note };
 }
 
-function wechatpyRecipe({ url, key }, module, id) {
-  return gatewayRecipe("wechatpy", [
+function wechatpySnippet({ url, key }, module, id) {
+  return gatewaySnippet("wechatpy", [
     `from ${module} import WeChatClient`,
     "from gateway_wechatpy import via_gateway",
     "",
@@ -111,15 +111,15 @@ function wechatpyRecipe({ url, key }, module, id) {
   ], t("Copy docs/examples/gateway_wechatpy.py.", "需要复制 docs/examples/gateway_wechatpy.py。"));
 }
 
-function easyWeChatRecipe({ url, key }, idSetting) {
-  return gatewayRecipe("EasyWeChat 6", [
+function easyWeChatSnippet({ url, key }, idSetting) {
+  return gatewaySnippet("EasyWeChat 6", [
     `${idSetting},`,
     `'secret' => '${key}',`,
     `'http' => ['base_uri' => '${url}/'],`,
   ], t("Do not enable its stable token option.", "不要开启 stable token。"));
 }
 
-function gatewayRecipes(setup) {
+function gatewaySnippets(setup) {
   const { url, key, appid, kind } = setup;
   const wxJava = kind === "mini-program"
     ? [`config.setAppid("${appid}");`, `config.setSecret("${key}");`, `config.setApiHostUrl("${url}");`]
@@ -132,37 +132,37 @@ function gatewayRecipes(setup) {
     "})",
   ];
   return [
-    gatewayRecipe("WxJava", wxJava),
-    easyWeChatRecipe(setup, `'app_id' => '${appid}'`),
-    wechatpyRecipe(setup, "wechatpy", appid),
-    gatewayRecipe("silenceper/wechat", silenceper),
+    gatewaySnippet("WxJava", wxJava),
+    easyWeChatSnippet(setup, `'app_id' => '${appid}'`),
+    wechatpySnippet(setup, "wechatpy", appid),
+    gatewaySnippet("silenceper/wechat", silenceper),
   ];
 }
 
-function weComGatewayRecipes(setup) {
+function weComGatewaySnippets(setup) {
   const { url, key } = setup;
   const wxJava = ['config.setCorpId("CORPID");', `config.setCorpSecret("${key}");`, `config.setBaseApiUrl("${url}");`];
   return [
-    gatewayRecipe("WxJava", wxJava),
-    easyWeChatRecipe(setup, "'corp_id' => 'CORPID'"),
-    wechatpyRecipe(setup, "wechatpy.enterprise", "CORPID"),
+    gatewaySnippet("WxJava", wxJava),
+    easyWeChatSnippet(setup, "'corp_id' => 'CORPID'"),
+    wechatpySnippet(setup, "wechatpy.enterprise", "CORPID"),
   ];
 }
 
-function hookRecipes({ url, key, appid }) {
+function hookSnippets({ url, key, appid }) {
   const values = `"${url}", "${key}", "${appid}"`;
   const goFields = `URL: "${url}", Key: "${key}", AppID: "${appid}"`;
   const python = ["from keeper import Keeper", "", `keeper = Keeper(${values})`, "token = keeper.token()"];
   return [
-    hookRecipe("PHP", "Keeper.php", [`$keeper = new Keeper(${values});`, "$token = $keeper->token();"]),
-    hookRecipe("Java", "Keeper.java", [`Keeper keeper = new Keeper(${values});`, "String token = keeper.token();"]),
-    hookRecipe("Go", "keeper.go", [`client := &keeper.Client{${goFields}}`, "token, err := client.Token(ctx)"]),
-    hookRecipe("Python", "keeper.py", python),
-    hookRecipe("Node.js", "keeper.js", [`const keeper = new Keeper(${values})`, "const token = await keeper.token()"]),
+    hookSnippet("PHP", "Keeper.php", [`$keeper = new Keeper(${values});`, "$token = $keeper->token();"]),
+    hookSnippet("Java", "Keeper.java", [`Keeper keeper = new Keeper(${values});`, "String token = keeper.token();"]),
+    hookSnippet("Go", "keeper.go", [`client := &keeper.Client{${goFields}}`, "token, err := client.Token(ctx)"]),
+    hookSnippet("Python", "keeper.py", python),
+    hookSnippet("Node.js", "keeper.js", [`const keeper = new Keeper(${values})`, "const token = await keeper.token()"]),
   ];
 }
 
-function hookRecipe(language, file, lines) {
+function hookSnippet(language, file, lines) {
   const note = t(
     `Copy the class from docs/examples/${file}. docs/sdk.md shows how to hook it into each SDK.`,
     `需要复制 docs/examples/${file}。接入各 SDK 的方法见 docs/zh/sdk.md。`,

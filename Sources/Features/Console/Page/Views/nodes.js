@@ -2,7 +2,7 @@
 
 import { showForm, showOutcome } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { ago, duration, prose } from "../Parts/format.js";
+import { formatDuration, formatMessage, timeAgo } from "../Parts/format.js";
 import { eventList, historyResource } from "../Parts/history.js";
 import { t } from "../Parts/language.js";
 import { canOperate } from "../Parts/permissions.js";
@@ -27,8 +27,8 @@ function nodeTable() {
     { title: t("Status", "状态"), cell: nodeBadge },
     { title: t("Version", "版本"), cell: node => node.version ?? "–" },
     { title: t("Configuration", "配置指纹"), cell: node => node.configuration ? code(node.configuration) : "–" },
-    { title: t("Started", "启动时间"), cell: node => node.started_at ? ago(node.started_at) : "–" },
-    { title: t("Last reload", "最近重新加载"), cell: node => node.reloaded_at ? ago(node.reloaded_at) : "–" },
+    { title: t("Started", "启动时间"), cell: node => node.started_at ? timeAgo(node.started_at) : "–" },
+    { title: t("Last reload", "最近重新加载"), cell: node => node.reloaded_at ? timeAgo(node.reloaded_at) : "–" },
   ]);
 }
 
@@ -39,7 +39,7 @@ function nodeNameCell(node) {
 function nodeBadge(node) {
   if (status.stale && node.name !== status.node.name) return badge("", t("Unknown", "未知"));
   if (status.nodes_missing.includes(node)) {
-    const downtime = duration(node.last_seen_ms / 1000);
+    const downtime = formatDuration(node.last_seen_ms / 1000);
     return badge("critical", t(`Offline for ${downtime}`, `已失联 ${downtime}`));
   }
   if (node.wechat === "unhealthy") return badge("warning", t("WeChat calls failing", "调用微信失败"));
@@ -61,8 +61,8 @@ function webhookState() {
       "在配置文件里设置 alarms.webhook，即可把告警发到企业微信、钉钉或飞书群。",
     )];
   }
-  const failure = status.problems.find(concern => concern.code === "webhook-failing");
-  if (failure) return [badge("critical", t("Failing", "发送失败")), " ", prose(failure.summary)];
+  const failure = status.problems.find(problem => problem.code === "webhook-failing");
+  if (failure) return [badge("critical", t("Failing", "发送失败")), " ", formatMessage(failure.summary)];
   return [badge("healthy", t("On", "已开启")), " ", t("Alarms go to the webhook.", "告警会发送到配置的 webhook。")];
 }
 
@@ -73,7 +73,7 @@ function showStepDown() {
   }
   showForm({
     title: t(`Make ${status.leader} step down?`, `将 leader 从 ${status.leader} 切换到其他节点？`),
-    verb: t("Step down", "切换"),
+    submitLabel: t("Step down", "切换"),
     content: element("p", t("Another node takes over. Callers keep getting tokens.", "其他节点会立即接管，不影响业务获取 token。")),
     submit,
   });
@@ -90,7 +90,7 @@ function showAlarmTest() {
   }
   showForm({
     title: t("Send a test alarm?", "发送测试告警？"),
-    verb: t("Send", "发送"),
+    submitLabel: t("Send", "发送"),
     content: element("p", t("Everyone who receives alarms will see it.", "所有接收告警的人都会看到这条消息。")),
     submit,
   });

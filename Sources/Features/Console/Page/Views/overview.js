@@ -2,7 +2,7 @@
 
 import { chartLegend, hourlyChart } from "../Parts/chart.js";
 import { element } from "../Parts/dom.js";
-import { BEIJING_OFFSET_MS, beijingDay, duration, HOUR_MS, MINUTE_MS, number } from "../Parts/format.js";
+import { BEIJING_OFFSET_MS, beijingDay, formatDuration, formatNumber, HOUR_MS, MINUTE_MS } from "../Parts/format.js";
 import { eventList, historyResource, termList } from "../Parts/history.js";
 import { t } from "../Parts/language.js";
 import { now, resource, withQuery } from "../Parts/requests.js";
@@ -58,11 +58,11 @@ function tokenTile() {
   const title = t("Next token expires in", "token 最短剩余时间");
   if (apps === 0) return tile(href("apps"), title, "–", t("No apps yet", "还没有应用"));
   const note = t(
-    `${number(apps - unhealthy)} of ${number(apps)} tokens healthy`,
+    `${formatNumber(apps - unhealthy)} of ${formatNumber(apps)} tokens healthy`,
     `共 ${apps} 个应用，${apps - unhealthy} 个 token 正常`,
   );
   if (!left) return tile(href("apps"), title, t("No token", "无 token"), note, "critical");
-  return tile(href("apps"), title, duration(left), note);
+  return tile(href("apps"), title, formatDuration(left), note);
 }
 
 function nodesTile() {
@@ -82,11 +82,11 @@ function trafficTiles(hours) {
 
   const calls = sum(hours, "calls");
   const failed = sum(hours, "failed");
-  const reads = number(sum(hours, "reads"));
+  const reads = formatNumber(sum(hours, "reads"));
   const failedNote = t("Calls and reads", "含调用和读取");
   return [
-    tile(href("calls"), callsTitle, number(calls), t(`and ${reads} reads`, `另有 ${reads} 次读取`)),
-    tile(failedCalls, failedTitle, number(failed), failedNote, failed ? "critical" : ""),
+    tile(href("calls"), callsTitle, formatNumber(calls), t(`and ${reads} reads`, `另有 ${reads} 次读取`)),
+    tile(failedCalls, failedTitle, formatNumber(failed), failedNote, failed ? "critical" : ""),
   ];
 }
 
@@ -97,7 +97,7 @@ function busiestCallers({ usage }) {
     { title: t("Path", "接口"), cell: pathCell, style: "wide" },
     { title: t("Client", "客户端"), cell: usageClientCell },
     { title: t("App", "应用"), cell: usageAppCell },
-    { title: t("Calls", "调用次数"), cell: row => number(row.calls), style: "figure" },
+    { title: t("Calls", "调用次数"), cell: row => formatNumber(row.calls), style: "figure" },
     { title: t("Failed", "失败"), cell: failedCallsLink, style: "figure" },
   ]);
 }
