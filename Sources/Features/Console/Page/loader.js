@@ -23,6 +23,7 @@ try {
   await Promise.allSettled(modules.split(" ").map(prefetch));
   await import(`${folder}Shell/main.js`);
 } catch (error) {
-  document.querySelector("#load-error").hidden = false;
-  throw error;
+  const notice = document.querySelector("#load-error");
+  notice.querySelector("small").textContent = error;
+  notice.hidden = false;
 }

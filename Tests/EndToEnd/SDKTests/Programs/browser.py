@@ -4,6 +4,7 @@ Two operators perform the same tasks. One uses English, a wide screen and a mous
 screen in dark mode and only the keyboard, and connects over plain HTTP through a load balancer with a path prefix.
 """
 
+import collections
 import http.server
 import itertools
 import os
@@ -33,6 +34,14 @@ class Balancer(http.server.BaseHTTPRequestHandler):
 
     nodes = itertools.cycle(NODES)
     blocked = "/nothing"
+    module_requests = collections.Counter()
+
+    def reaches_another_version(self, path):
+        """Simulates a rolling upgrade, in which every other request for a module reaches a node that lacks it."""
+        if not path.startswith("/console/"):
+            return False
+        self.module_requests[path] += 1
+        return self.module_requests[path] % 2 == 1
 
     def forward(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
@@ -40,6 +49,8 @@ class Balancer(http.server.BaseHTTPRequestHandler):
         if path == self.path or path.startswith(self.blocked):
             self.send_error(403)
             return
+        if self.reaches_another_version(path):
+            path = re.sub("^/console/[^/]+", "/console/0000000000000000", path)
         response = requests.request(self.command, next(self.nodes) + path, headers=dict(self.headers), data=body)
         self.send_response_only(response.status_code)
         for name, value in response.headers.items():
@@ -402,6 +413,14 @@ def must_confirm_revoking_the_last_admin(operator):
     operator.close_dialog()
 
 
+def sees_that_the_scripts_cannot_be_loaded(operator):
+    Balancer.blocked = "/console"
+    operator.page.goto(operator.url)
+    expect(operator.page.locator("#load-error")).to_be_visible()
+    operator.page.goto("about:blank")
+    Balancer.blocked = "/nothing"
+
+
 def sees_that_the_balancer_blocks_a_path(operator):
     Balancer.blocked = "/admin"
     operator.open("clients")
@@ -455,6 +474,7 @@ def main(browser):
     english.page.close()
 
     chinese = new_operator(browser, balancer_url, "zh", has_mouse=False, width=390, theme="dark")
+    sees_that_the_scripts_cannot_be_loaded(chinese)
     logs_in_and_arrives_at_the_linked_view(chinese)
     assert not chinese.page.evaluate("isSecureContext")
     sees_that_the_balancer_blocks_a_path(chinese)
