@@ -45,7 +45,7 @@ public sealed class Keeper
         }
     }
 
-    /// <summary>Reports a token that WeChat refused and returns the one to use instead.</summary>
+    /// <summary>Reports a token that WeChat rejected and returns the one to use instead.</summary>
     public async Task<string> RefreshAsync(string refused)
     {
         await refreshing.WaitAsync();

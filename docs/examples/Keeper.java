@@ -46,7 +46,7 @@ public final class Keeper {
     }
   }
 
-  /** Reports a token that WeChat refused and returns the one to use instead. */
+  /** Reports a token that WeChat rejected and returns the one to use instead. */
   public synchronized String refresh(String refused) {
     Cached current = cached;
     if (!refused.equals(current.token) && now() < current.askAgain) return current.token; // another thread was faster

@@ -32,7 +32,7 @@ final class Keeper
         }
     }
 
-    /** Reports a token that WeChat refused and returns the one to use instead. */
+    /** Reports a token that WeChat rejected and returns the one to use instead. */
     public function refresh(string $refused): string
     {
         $body = json_encode(['appid' => $this->appid, 'access_token' => $refused]);

@@ -20,6 +20,6 @@ class GatewaySession(requests.Session):
 def via_gateway(url, client):
     """Points a WeChatClient, for WeChat or WeCom, or a WeChatOAuth at wxkeeper, and returns it."""
     client._http = GatewaySession(url)
-    # wxkeeper repeats what is safe to repeat. wechatpy would do it without a limit, and uploads without their bytes.
+    # wxkeeper retries when that is safe. wechatpy would retry forever, and resend uploads without their content.
     client.auto_retry = False
     return client

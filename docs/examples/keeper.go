@@ -48,7 +48,7 @@ func (c *Client) Token(ctx context.Context) (string, error) {
 	return token, err
 }
 
-// Refresh reports a token that WeChat refused and returns the one to use instead.
+// Refresh reports a token that WeChat rejected and returns the one to use instead.
 func (c *Client) Refresh(ctx context.Context, refused string) (string, error) {
 	c.refreshing.Lock()
 	defer c.refreshing.Unlock()

@@ -19,7 +19,7 @@ class Keeper {
     }
   }
 
-  /** Reports a token that WeChat refused and returns the one to use instead. */
+  /** Reports a token that WeChat rejected and returns the one to use instead. */
   refresh (refused) {
     const turn = this.#refreshing.then(async () => {
       const { token, askAgain } = this.#cached

@@ -27,7 +27,7 @@ class Keeper:
             return token
 
     def refresh(self, refused):
-        """Reports a token that WeChat refused and returns the one to use instead."""
+        """Reports a token that WeChat rejected and returns the one to use instead."""
         with self._refreshing:
             token, ask_again, _ = self._cached
             if token != refused and time.monotonic() < ask_again:

@@ -6,7 +6,7 @@ from wechatpy.exceptions import WeChatClientException
 
 
 class KeeperClient(WeChatClient):
-    """Gets its token from wxkeeper and reports a refused one. Keep the default in-memory session."""
+    """Gets its token from wxkeeper and reports a rejected one. Keep the default in-memory session."""
 
     def __init__(self, keeper, **options):
         self.keeper = keeper

@@ -9,7 +9,7 @@ TOKEN_ERRCODES = (40001, 40014, 42001)
 
 
 class KeeperClient(Client):
-    """Gets its token from wxkeeper. Reports a refused token and retries once, uploads and downloads too."""
+    """Gets its token from wxkeeper. Reports a rejected token and retries once, uploads and downloads too."""
 
     def __init__(self, config, keeper):
         super().__init__(config)
@@ -47,7 +47,7 @@ class KeeperClient(Client):
         return self._with_retry(super().upload_permanent_video, title, introduction, in_memory(video, "media"))
 
     def _with_retry(self, send, *arguments):
-        """Raises if the token stays refused, so that nobody saves the refusal as a file."""
+        """Raises if the token is still rejected, so that the error response is not saved as a file."""
         response = send(*arguments)
         if refuses_token(response):
             refused = token_sent_for(response)
