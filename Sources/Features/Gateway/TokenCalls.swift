@@ -105,8 +105,10 @@ struct TokenCalls: Sendable {
 
         // Reject duplicates and other spellings of our parameters, because WeChat might read one instead of our token.
         let ownFields = fields.filter(\.isMeantForUs)
-        let spelledRight = QueryField.ownNames.filter { name in ownFields.contains { $0.name.hasSameBytes(as: name) } }
-        guard spelledRight.count == ownFields.count else {
+        let correctlySpelled = QueryField.ownNames.filter { name in
+            ownFields.contains { $0.name.hasSameBytes(as: name) }
+        }
+        guard correctlySpelled.count == ownFields.count else {
             throw client.rejection(.malformedCall(client: client.id))
         }
 

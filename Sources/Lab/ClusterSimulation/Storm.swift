@@ -43,8 +43,8 @@ final class Storm {
     private func planOutages() {
         for _ in 0..<world.pick([1, 1, 3, 5]) {
             world.after(world.between(0, Self.length)) { [world, trace] in
-                world.redis.isAway.toggle()
-                trace?("\(world.now) Redis is \(world.redis.isAway ? "away" : "back")")
+                world.redis.isOffline.toggle()
+                trace?("\(world.now) Redis is \(world.redis.isOffline ? "offline" : "online")")
             }
         }
     }

@@ -65,7 +65,7 @@ package struct Trial: Sendable {
             let renewable = scenario.credentials.filter { $0.tokenType != .classic && !$0.id.isTicket }
             world.awaitService(of: renewable.map(\.id), within: Self.recoveryLimit)
             trace?("\(world.now) Redis is back")
-            world.redis.isAway = false
+            world.redis.isOffline = false
         }
         world.settle(within: Self.recoveryLimit)
         return Outcome(violation: world.violation, faults: faults, rotations: world.weChat.rotations)

@@ -80,12 +80,12 @@ struct DifferenceTests {
         let cluster = SimulatedCluster([.stable])
         let updated = cluster.follower
         cluster.resetSecret(updating: updated)
-        cluster.world.redis.isAway = true
+        cluster.world.redis.isOffline = true
         cluster.run(for: 100)
 
         // Reconnect the updated node late, so that the previous leader gets the lease again.
         updated.cutFromRedisUntil = cluster.world.now + 0.5
-        cluster.world.redis.isAway = false
+        cluster.world.redis.isOffline = false
         #expect(cluster.time { cluster.serves(.stable) } < 10)
     }
 

@@ -171,7 +171,7 @@ struct OutageTests {
         cluster.runUntil { cluster.serves(spec.id) }
         let callsBefore = cluster.calls.count
 
-        cluster.world.redis.isAway = false
+        cluster.world.redis.isOffline = false
         cluster.run(for: 3, every: 0.005) { #expect(cluster.serves(spec.id)) }
 
         let stored = cluster.world.redis.master.records[spec.id]?.credential
@@ -187,7 +187,7 @@ struct OutageTests {
         #expect(cluster.reportOwnToken(.stable, at: leader) == .refreshed)
 
         cluster.world.weChat.rejection = Rejection(errcode: -1, .backOff)
-        cluster.world.redis.isAway = false
+        cluster.world.redis.isOffline = false
         #expect(cluster.time { cluster.serves(.stable) } < 61)
 
         cluster.follower.restart()
@@ -287,7 +287,7 @@ extension SimulatedCluster {
     @discardableResult
     fileprivate func startOutage() -> SimulatedNode {
         let last = leader
-        world.redis.isAway = true
+        world.redis.isOffline = true
         world.run(for: 5)
         return last
     }

@@ -5,8 +5,8 @@ extension CredentialKeeper {
     /// stands in for it.
     ///
     /// The duty is computed, never stored. A node switches from asking to standing in when the last leader has not
-    /// responded for `Schedule.responseWait` or has said that it cannot fetch. It switches back when that leader responds
-    /// or its pause is over.
+    /// responded for `Schedule.responseWait` or has said that it cannot fetch. It switches back when that leader
+    /// responds or its pause is over.
     func duty(_ context: NodeContext) -> Duty {
         let situation = context.situation
         let ordinary: Duty = situation.isLeader ? .lead : .follow

@@ -1,6 +1,7 @@
 /// The callers that are waiting for a new token of one app.
 ///
-/// Callers with identical requests share one `RequestGroup`, which is forwarded to the leader once and gets one response.
+/// Callers with identical requests share one `RequestGroup`, which is forwarded to the leader once and gets one
+/// response.
 struct Waiters {
     private struct Caller {
         var id: WaiterID

@@ -58,7 +58,8 @@ package struct StormResult: Sendable {
                 reads      \(recording.reads.count), \(recording.failedReads) failed, \
             dead token for \(recording.deadTime.millisecondsText)
                 rotations  \(recording.rotations), \(recording.overlaps) overlapped
-                calls      \(callsSucceeded) of \(recording.gatewayCalls.count) done, \(recording.repeatedCalls) sent twice
+                calls      \(callsSucceeded) of \(recording.gatewayCalls.count) done, \
+                \(recording.repeatedCalls) sent twice
                 pushes     \(pushes) acknowledged, \(replies) with a reply
                 events     \(lostEventCount) lost, \(repeatedEvents) repeated, \
             at \(CallbackLoad.Subscriber.allCases.count) subscribers together

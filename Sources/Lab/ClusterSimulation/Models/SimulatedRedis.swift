@@ -16,7 +16,7 @@ struct SimulatedRedis {
 
     var downUntil = 0.0
     /// Whether Redis is in a long outage, which no other fault ends.
-    var isAway = false
+    var isOffline = false
     var slowUntil = 0.0
     /// How far the Redis clock is ahead of true time.
     var clockOffset = 1_800_000_000.0
@@ -80,7 +80,7 @@ extension World {
     }
 
     private func receive(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
-        guard !redis.isAway else { return }
+        guard !redis.isOffline else { return }
 
         if redis.oldMastersClients.contains(node.name) {
             let time = redisTime

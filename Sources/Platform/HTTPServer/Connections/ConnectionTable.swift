@@ -73,8 +73,8 @@ final class ConnectionTable: Sendable {
                 unauthenticatedByAddress[candidate.connection.peerAddress, default: []].append(candidate)
             }
         }
-        let strangers = takingTurns(Array(unauthenticatedByAddress.values))
-        return takingTurns(Array(ofClients.values) + [strangers]).map(\.connection)
+        let unauthenticated = takingTurns(Array(unauthenticatedByAddress.values))
+        return takingTurns(Array(ofClients.values) + [unauthenticated]).map(\.connection)
     }
 
     /// Interleaves the queues round-robin, so that the surplus of the longest queue comes last.
