@@ -59,7 +59,7 @@ package struct StormResult: Sendable {
             dead token for \(recording.deadTime.millisecondsText)
                 rotations  \(recording.rotations), \(recording.overlaps) overlapped
                 calls      \(callsSucceeded) of \(recording.gatewayCalls.count) done, \
-                \(recording.repeatedCalls) sent twice
+            \(recording.repeatedCalls) sent twice
                 pushes     \(pushes) acknowledged, \(replies) with a reply
                 events     \(lostEventCount) lost, \(repeatedEvents) repeated, \
             at \(CallbackLoad.Subscriber.allCases.count) subscribers together
