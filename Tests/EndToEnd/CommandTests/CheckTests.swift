@@ -90,12 +90,12 @@ import WeChatSimulator
 
     @Test(arguments: requiredCommands) func liveCheckReportsARenamedRedisCommand(command: String) async throws {
         let arguments = ["--rename-command", command, "HIDDEN"]
-        try await expectFailure(naming: command, redisArguments: arguments, reply: /said: ERR [Uu]nknown/)
+        try await expectFailure(naming: command, redisArguments: arguments, reply: /replied: ERR [Uu]nknown/)
     }
 
     @Test(arguments: requiredCommands) func liveCheckReportsADeniedRedisCommand(command: String) async throws {
         let arguments = ["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-\(command)"]
-        try await expectFailure(naming: command, redisArguments: arguments, reply: /said: (?:NOPERM|ERR)/)
+        try await expectFailure(naming: command, redisArguments: arguments, reply: /replied: (?:NOPERM|ERR)/)
     }
 
     private func expectFailure(naming command: String, redisArguments: [String], reply: Regex<Substring>) async throws {
