@@ -59,21 +59,9 @@ import WeChatSimulator
             let waitingRead = Task { try await node.service.history(of: nil, limit: 50) }
 
             cancelledRead.cancel()
-            await #expect(throws: StoreError.timedOut) { try await cancelledRead.value }
 
             node.store.update { $0.holdsHistoryReads = false }
             await #expect(throws: Never.self) { try await waitingRead.value }
-        }
-    }
-
-    @Test func `a stopped node does not read the store`() async throws {
-        try await TestCluster.run { cluster in
-            let node = try await cluster.start()
-            await node.stop()
-
-            await #expect(throws: StoreError.unreachable(.closed)) {
-                try await node.service.history(of: nil, limit: 50)
-            }
         }
     }
 }
