@@ -1,4 +1,4 @@
-/// Hides a failure until it has lasted for a while, like the `for` clause of a Prometheus alerting rule.
+/// Hides a failure until it has lasted for a while.
 ///
 /// Use it for a failure that is normal while it is brief, and should not even appear on the console. The webhook has
 /// its own delay, in `AlarmTracker`.

@@ -19,7 +19,7 @@ import WeChatSimulator
             try await machine.serve()
             let failed = try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper calls --failed").checked()
             #expect(failed.contains(/ops +wx\w+ +\/cgi-bin\/clear_quota +200 +48001/))
-            #expect(failed.contains("gateway.blocked.quota: the gateway never passes"))
+            #expect(failed.contains("gateway.blocked.quota: /cgi-bin/clear_quota is never forwarded"))
             #expect(!failed.contains("echo"))
             let usage = try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper usage --client ops").checked()
             #expect(usage.contains(/ops +wx\w+ +\/cgi-bin\/echo +1 +0/))

@@ -8,17 +8,21 @@ import Localization
 enum CallTable {
     /// Keeps a batch below `MAX_BATCH_BYTES` in `traffic.lua`, at the cost of any further messages.
     private static let maxMessages = 16
-    private static let fieldsPerMessage = 2
+    /// A later version may append fields to a message, but it stays shorter than a call.
+    private static let fieldsPerMessage = 2..<fieldsPerCall
     private static let fieldsPerCall = 12
 
     static func rows(for calls: [CallRecord]) -> [[String]] {
-        let messages = Array(Set(calls.compactMap(\.errorMessage)).prefix(maxMessages))
+        // Rare errors come first, so that many variants of one error cannot displace them.
+        let rarestFirst = calls.grouped(by: \.error).sorted { $0.count < $1.count }
+        let distinct = rarestFirst.flatMap { Set($0.compactMap(\.errorMessage)) }
+        let messages = Array(distinct.prefix(maxMessages))
         return messages.map(row(for:)) + calls.map { row(for: $0, messages: messages) }
     }
 
     /// Parses a table, skipping malformed rows.
     static func calls(in rows: [[String]]) -> [CallRecord] {
-        let messages = rows.prefix { $0.count == fieldsPerMessage }.map { row in
+        let messages = rows.prefix { fieldsPerMessage.contains($0.count) }.map { row in
             Localized(en: "\(verbatim: row[0])", zh: "\(verbatim: row[1])")
         }
         return rows.dropFirst(messages.count).compactMap { call(in: $0, messages: messages) }

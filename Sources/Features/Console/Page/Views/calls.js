@@ -92,7 +92,8 @@ function callPathCell(call) {
 function resultCell(call, explanations) {
   if (!hasFailed(call)) return badge("healthy", t("OK", "成功"));
   const name = call.errcode ? call.errcode : `HTTP ${call.status}`;
-  const title = explanations?.[failureCode(call)];
+  // The explanation for one of our own errors is about the newest such call, which may be from another client.
+  const title = call.error ? null : explanations?.[failureCode(call)];
   return [element("span.badge.critical", { title }, name), call.error && small(call.error)];
 }
 
