@@ -18,7 +18,8 @@ import Testing
          "callback": {"mode": "safe", "token": "SECRET1", "aes-key": "\(aesKey)", "subscribers": [
            {"id": "a", "url": "http://10.0.0.1/wx?k=SECRET", "replies": "true", "types": ["text"], "mode": "safe",
             "token": "SECRET2", "aes-key": "\(ownAESKey)"},
-           {"id": "b", "client": "b", "replies": "false", "mode": "plain", "token": "SECRET3"}]}}
+           {"id": "b", "client": "b", "replies": "false", "mode": "plain", "token": "SECRET3"},
+           {"id": "c", "client": "c", "replies": "false", "token": "SECRET4", "aes-key": "\(aesKey)"}]}}
         """,
         #"{"appid": "wx1", "secret": "the-SECRET-of-the-app", "kind": "wecom", "corpid": "ww1", "tickets": []}"#,
     ]
@@ -93,8 +94,9 @@ import Testing
         #expect(text(stored.patched(asClient: "shop", with: shown)) == text(stored))
     }
 
-    @Test func `an edited subscriber keeps its secrets`() throws {
-        let subscriber = try subscriber(after: #"{"id": "a", "url": "http://10.0.0.1/wx", "types": ["image"]}"#)
+    @Test(arguments: ["http://10.0.0.1/wx", "http://10.0.0.1/wx?k=SECRET"])
+    func `an edited subscriber keeps its secrets`(url: String) throws {
+        let subscriber = try subscriber(after: #"{"id": "a", "url": "\#(url)", "types": ["image"]}"#)
 
         #expect(subscriber.types == ["image"])
         #expect(subscriber.url?.query == "k=SECRET")

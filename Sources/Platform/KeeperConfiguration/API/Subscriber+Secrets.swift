@@ -27,7 +27,8 @@ extension Subscriber {
         let previousURL = previous["url"]?.string.flatMap { try? HTTPURL($0) }
         let shownURL = previousURL.map { JSONValue.text($0.description) }
         let shownClient = previous["client"]?.string.map(JSONValue.text)
-        let hasSameDestination = settings["url"] == shownURL && settings["client"] == shownClient
+        let hasSameURL = settings["url"] == shownURL || settings["url"] == previous["url"]
+        let hasSameDestination = hasSameURL && settings["client"] == shownClient
         let specifiesKey = settings["token"] != nil || settings["aes-key"] != nil
         guard hasSameDestination, !specifiesKey else { return settings }
 

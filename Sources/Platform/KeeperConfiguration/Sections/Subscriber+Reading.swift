@@ -25,12 +25,16 @@ extension Subscriber {
         let name = section.key("id").required.name() ?? ""
         section.key("id").requireUnique(name, among: .subscribers(of: app.id.rawValue))
 
+        let modes: [CallbackSettings.Mode] = app.kind == .wecom ? [.safe] : [.safe, .plain]
+        let mode = section.key("mode").choice(of: modes)
+
         self.init(
             id: ID(app: app.id, name: name, corporation: app.corporation),
             destination: Self.destination(in: section, of: app),
             token: section.key("token").secret(minLength: CallbackSettings.minTokenLength) ?? callback.token,
-            aesKey: Self.aesKey(in: section, of: app, inheriting: callback)
+            aesKey: Self.aesKey(in: section, mode: mode, inheriting: callback)
         )
+        self.mode = mode
         types = section.key("types").list(mayBeEmpty: false).compactMap { $0.name() }
         replies = section.key("replies").choice(of: Replies.allCases) ?? .never
         if replies != .never, section.key("client").isGiven {
@@ -68,9 +72,11 @@ extension Subscriber {
         return url
     }
 
-    private static func aesKey(in section: ConfigNode, of app: App, inheriting callback: CallbackSettings) -> Secret? {
-        let modes: [CallbackSettings.Mode] = app.kind == .wecom ? [.safe] : [.safe, .plain]
-        let mode = section.key("mode").choice(of: modes)
+    private static func aesKey(
+        in section: ConfigNode,
+        mode: CallbackSettings.Mode?,
+        inheriting callback: CallbackSettings
+    ) -> Secret? {
         if mode == .plain {
             section.key("aes-key").forbid(without: "mode: safe")
             return nil

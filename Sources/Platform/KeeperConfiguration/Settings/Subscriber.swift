@@ -52,6 +52,8 @@ package struct Subscriber: Equatable, Sendable {
     package var token: Secret
     /// The key that its pushes are encrypted with, or nil for plain mode.
     package var aesKey: Secret?
+    /// Nil if the subscriber follows its app's mode.
+    var mode: CallbackSettings.Mode?
 
     package init(id: ID, destination: Destination, token: Secret, aesKey: Secret?) {
         self.id = id
@@ -82,7 +84,7 @@ extension Subscriber {
         settings["client"] = client.map(JSONValue.text)
         settings["replies"] = .text(replies.rawValue)
         settings["types"] = JSONValue(nonEmpty: types)
-        settings["mode"] = .text(aesKey == nil ? "plain" : "safe")
+        settings["mode"] = mode.map { .text($0.rawValue) }
         if withSecrets {
             settings["token"] = .text(token.reveal())
             settings["aes-key"] = aesKey.map { .text($0.reveal()) }
