@@ -51,7 +51,7 @@ struct OperateController: Sendable {
         let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
         let refreshed = Refreshed(
             appid: app.id,
-            name: app.nameBesidesID,
+            name: app.customName,
             accessToken: mayReadToken ? credential.token.secret : nil,
             fingerprint: credential.fingerprint,
             expiresIn: result.reading.expiresIn,

@@ -146,7 +146,7 @@ package struct AdminController: Sendable {
         _ request: Request,
         _ context: RouteContext
     ) async throws(APIError) -> Response {
-        guard let key = context.requester.attribution.facts.keyDigest else { throw .keyMissing }
+        guard let key = context.requester.attribution.details.keyDigest else { throw .keyMissing }
         var change = ChangeRequest(action, by: try context.requireClient().id, holding: key)
         change.authorAddress = context.requester.address
         change.precondition = Self.precondition(of: request)

@@ -95,7 +95,7 @@ package final class Gateway: Sendable {
             // the 504, or an SDK might send the call again.
             let revocation = mayHaveBeenDone ? nil : requester.revocation
             let cause = revocation ?? error
-            log.note(cause, from: requester.address, isThrottled: !shouldLog(cause, requester.directory))
+            log.record(cause, from: requester.address, isThrottled: !shouldLog(cause, requester.directory))
             isRejected = cause.status.kind == .clientError
             failure = mayHaveBeenDone ? cause : cause.inWeChatStyle
             response = failure.map { Response($0, to: request) }
@@ -192,7 +192,7 @@ extension Gateway: MetricsSource {
         // The series of the calls carry only appids, so `app_info` gives dashboards the names.
         let directory = directory.value
         let calledApps = Set(callCounts.keys.map(\.app)).sorted().compactMap(directory.app(id:))
-        let apps = metrics.listsAllApps ? directory.configuration.apps : calledApps
+        let apps = metrics.includesAllApps ? directory.configuration.apps : calledApps
         let names = apps.map { MetricsText.Sample(["app": $0.id.rawValue, "name": $0.name], 1) }
         metrics.add("app_info", "Labels for the apps used in gateway calls. Always 1.", samples: names)
 

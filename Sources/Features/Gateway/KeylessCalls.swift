@@ -58,7 +58,7 @@ struct KeylessCalls: Sendable {
             throw APIError(.tooManyRequests, message, retryAfter: Self.rateWindow)
         }
 
-        requester.attribution.note { $0.client = "" }
+        requester.attribution.update { $0.client = "" }
         let slot = try requester.beginCall(in: slots, as: address.description)
         let upload = isForm ? Upload() : Upload(of: request, on: requester.connection, copyingTo: nil)
         let upstreamResponse = try await upstream.send(call, upload, token: nil)
@@ -68,7 +68,7 @@ struct KeylessCalls: Sendable {
     private func fields(inBodyOf request: Request) async throws(APIError) -> [QueryField] {
         let body = try await request.collectUnauthenticatedBody()
         let parameters = try RequestParameters(query: RequestParameters(), method: .post, body: body)
-        guard !parameters.areTooMany else { throw APIError(.forbidden, .malformedCall(client: nil)) }
+        guard !parameters.exceedsLimit else { throw APIError(.forbidden, .malformedCall(client: nil)) }
         return parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
     }
 

@@ -29,7 +29,7 @@ struct Logins: Sendable {
         let body = try await request.collectUnauthenticatedBody()
         let parameters = try RequestParameters(query: query, method: request.method, body: body)
         let (client, app) = try identify(parameters, from: requester)
-        requester.attribution.note(app: app)
+        requester.attribution.record(app: app)
         let fields = try fields(forWeChat: parameters, of: client, app: app, in: requester.directory)
 
         let slot = try requester.beginCall(in: slots, as: client.id)
@@ -72,7 +72,7 @@ struct Logins: Sendable {
         app: App,
         in directory: Directory
     ) throws(APIError) -> [QueryField] {
-        guard !parameters.areTooMany else { throw client.rejection(.malformedCall(client: client.id)) }
+        guard !parameters.exceedsLimit else { throw client.rejection(.malformedCall(client: client.id)) }
         let given = parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
         guard Set(given.map(\.foldedName)).count == given.count else {
             throw client.rejection(.loginRepeatsParameter(client: client.id))
@@ -104,9 +104,9 @@ struct Logins: Sendable {
         guard let members, !members.contains(where: { mask.findsEscapedQuotation(in: $0.value) }) else {
             // A thrown failure would become errcode -1, and the SDK would retry with a code that is already used.
             let failure = APIError(.badGateway, .loginResponseUnexpected(status: upstreamResponse.status))
-            requester.attribution.note { facts in
-                facts.errcode = failure.status.code
-                facts.error = failure.message
+            requester.attribution.update { details in
+                details.errcode = failure.status.code
+                details.error = failure.message
             }
             return Response(failure, to: request)
         }

@@ -25,7 +25,7 @@ struct TokenCalls: Sendable {
     ) async throws(APIError) -> Response {
         try limiter.admit(caller.client, .calls)
         let (app, fields) = try check(request, to: path, by: caller, in: requester.directory)
-        requester.attribution.note(app: app)
+        requester.attribution.record(app: app)
         let call = Call(request, to: path, query: fields, as: .token(app, client: caller.client), from: requester)
 
         let slot = try requester.beginCall(in: slots, as: caller.client.id)

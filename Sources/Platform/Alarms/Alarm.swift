@@ -71,7 +71,7 @@ extension [Alarm] {
     /// Sorted by severity.
     ///
     /// Alarms of equal severity keep their order.
-    package var mostSeriousFirst: [Alarm] {
+    package var sortedBySeverity: [Alarm] {
         sorted { $0.message.severity > $1.message.severity }
     }
 }

@@ -73,9 +73,9 @@ package struct AlarmMonitor: Sendable {
         let batch = sender.webhook.formatter.batch(from: due)
         let delivery = await sender.send(batch)
         if delivery.isDelivered {
-            tracker.noteSent(batch.reports, at: now())
+            tracker.recordSuccess(batch.reports, at: now())
         } else {
-            tracker.noteFailed(batch.reports, at: now())
+            tracker.recordFailure(batch.reports, at: now())
         }
     }
 }

@@ -24,11 +24,11 @@ package struct MetricsText {
     }
 
     /// Whether the request asked for a series for every app, of which there may be ten thousand.
-    package let listsAllApps: Bool
+    package let includesAllApps: Bool
     package private(set) var text = ""
 
-    package init(listsAllApps: Bool) {
-        self.listsAllApps = listsAllApps
+    package init(includesAllApps: Bool) {
+        self.includesAllApps = includesAllApps
     }
 
     package mutating func add(_ name: String, _ help: String, samples: [Sample]) {

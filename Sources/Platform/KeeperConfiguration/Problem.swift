@@ -19,19 +19,19 @@ package struct Problem: Error, Sendable, Hashable, CustomStringConvertible {
 
     /// Formats the problem as one line, such as `prod.yaml:14: apps[1].api: invalid value "new". Expected …`.
     package func text(in language: Language) -> String {
-        "\(place): \(explanation.text(in: language))"
+        "\(location): \(explanation.text(in: language))"
     }
 
     /// The location of the problem, such as `prod.yaml:14: apps[1].api`, which is the same in every language.
-    package var place: String {
-        var place = source
+    package var location: String {
+        var location = source
         if let line {
-            place += ":\(line)"
+            location += ":\(line)"
         }
         if !keyPath.isEmpty {
-            place += ": \(keyPath)"
+            location += ": \(keyPath)"
         }
-        return place
+        return location
     }
 
     package var description: String { text(in: .english) }

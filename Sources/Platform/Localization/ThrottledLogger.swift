@@ -13,10 +13,10 @@ package final class ThrottledLogger: Sendable {
         var suppressedCount = 0
     }
 
-    private static let silenceLength = Duration.seconds(60)
+    private static let interval = Duration.seconds(60)
 
     private let logger: Logger
-    private let silences = Mutex<[Topic: Suppression]>([:])
+    private let suppressions = Mutex<[Topic: Suppression]>([:])
 
     package init(_ logger: Logger) {
         self.logger = logger
@@ -27,7 +27,7 @@ package final class ThrottledLogger: Sendable {
     /// Each `subject`, such as a client, is throttled separately and is never forgotten, so it must not be text that
     /// a caller can choose.
     package func log(_ message: Message, about subject: String? = nil, metadata: Logger.Metadata = [:]) {
-        guard let suppressedCount = breakSilence(on: Topic(code: message.code, subject: subject)) else { return }
+        guard let suppressedCount = checkThrottle(for: Topic(code: message.code, subject: subject)) else { return }
         var metadata = metadata
         if suppressedCount > 0 {
             metadata["suppressed"] = "\(suppressedCount)"
@@ -36,14 +36,14 @@ package final class ThrottledLogger: Sendable {
     }
 
     /// Returns nil while the topic is throttled, or else how many messages were suppressed since the last one.
-    private func breakSilence(on topic: Topic) -> Int? {
+    private func checkThrottle(for topic: Topic) -> Int? {
         let now = ContinuousClock.now
-        return silences.withLock { silences in
-            if let silence = silences[topic], now < silence.end {
-                silences[topic]?.suppressedCount += 1
+        return suppressions.withLock { suppressions in
+            if let suppression = suppressions[topic], now < suppression.end {
+                suppressions[topic]?.suppressedCount += 1
                 return nil
             }
-            let last = silences.updateValue(Suppression(end: now + Self.silenceLength), forKey: topic)
+            let last = suppressions.updateValue(Suppression(end: now + Self.interval), forKey: topic)
             return last?.suppressedCount ?? 0
         }
     }

@@ -13,8 +13,8 @@ extension WeChatReply {
         let text = Array(errmsg.utf8.suffix(Self.maxErrmsgBytes))
         guard let start = Self.end(of: "rid: ", in: text) ?? Self.end(of: "hint: [", in: text) else { return nil }
         let word = text[start...].prefix { $0.isAlphanumeric || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "_") }
-        let hasForm = word.allSatisfy { !$0.isAlphanumeric || $0.asciiLowercased <= UInt8(ascii: "f") }
-        return hasForm && Self.requestIDBytes.contains(word.count) ? String(utf8: word) : nil
+        let isWellFormed = word.allSatisfy { !$0.isAlphanumeric || $0.asciiLowercased <= UInt8(ascii: "f") }
+        return isWellFormed && Self.requestIDBytes.contains(word.count) ? String(utf8: word) : nil
     }
 
     /// The index after the last occurrence of `label`.

@@ -136,7 +136,7 @@ final class Reloader: Service {
         }
 
         // Keep the end of the location, because the line and the key say more than the start of a long path.
-        let firstPlace = problems.first?.place.withoutControls() ?? ""
+        let firstPlace = problems.first?.location.withoutControls() ?? ""
         let shortened = String(utf8: firstPlace.utf8.suffix(Self.maxPlaceBytes))
         activeConfiguration.noteFailedReload(.invalid(firstPlace: Excerpt(shortened), count: problems.count))
 

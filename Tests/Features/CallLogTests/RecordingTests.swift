@@ -83,7 +83,7 @@ import Testing
         try await withStore { store in
             var node = TestNode("a", store: store)
             for number in 0..<2500 {
-                node.recorder.noteRead(UsageKey(client: "shop", app: "wx\(number)", path: "/token"), hasFailed: false)
+                node.recorder.recordRead(UsageKey(client: "shop", app: "wx\(number)", path: "/token"), hasFailed: false)
             }
             await node.writer.flush()
             node.call("/a/send", client: "shop")
@@ -133,7 +133,7 @@ import Testing
             node.recorder.noteUse(ofKey: [1], peer: .unspecified, forwardedFor: nil) { .unspecified }
             for _ in 1...2 {
                 node.call()
-                node.recorder.noteRead(UsageKey(client: "shop", app: "wx1", path: "/token"), hasFailed: false)
+                node.recorder.recordRead(UsageKey(client: "shop", app: "wx1", path: "/token"), hasFailed: false)
                 await node.writer.flush()
             }
             #expect(node.recorder.losses.calls == 2)

@@ -193,9 +193,9 @@ import Testing
             guard !reports.isEmpty else { continue }
 
             if second < failingBefore {
-                tracker.noteFailed(reports, at: now)
+                tracker.recordFailure(reports, at: now)
             } else {
-                tracker.noteSent(reports, at: now)
+                tracker.recordSuccess(reports, at: now)
             }
             messages += reports.map { "\(second) \($0.state) \($0.kind)" }
         }

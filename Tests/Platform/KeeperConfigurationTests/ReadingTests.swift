@@ -65,7 +65,7 @@ import Testing
         #expect(apps.map(\.tokenType) == [.classic, .wecom])
         #expect(apps.map(\.name) == ["商城：测试", "hr"])
         #expect(apps[0].mirrors.map(\.name) == ["wx:access_token:wx1", "${k}"])
-        #expect(apps[0].takesSecretAsKey)
+        #expect(apps[0].acceptsSecretAsKey)
         #expect(apps[1].corporation == "ww1")
         #expect(apps[1].tickets == [.agent])
     }

@@ -59,7 +59,7 @@ extension [ClusterAlarm] {
         return groups.flatMap { group in
             let message = group.representative.message
             return group.alarms.map { Alarm($0, message: message, isAppStopped: stoppedIDs.contains($0.credentialID)) }
-        }.mostSeriousFirst
+        }.sortedBySeverity
     }
 
     var leastTimeLeftFirst: [ClusterAlarm] {

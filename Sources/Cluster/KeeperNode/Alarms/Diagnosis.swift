@@ -45,7 +45,7 @@ package struct Diagnosis: Sendable {
     package var alarms: [Alarm] {
         guard !snapshot.node.isDraining else { return [] }
         let shared = reportsOnApps ? posted.shared : []
-        return ((snapshot.alarms(at: now) + addressRejections).described + posted.own + shared).mostSeriousFirst
+        return ((snapshot.alarms(at: now) + addressRejections).described + posted.own + shared).sortedBySeverity
     }
 
     /// The alarms that the leader has to send, if this node is a follower.

@@ -41,10 +41,10 @@ final class NodeAlarms: Sendable {
     ///
     /// Every topic gets one place before any gets a second.
     var forHeartbeat: [String] {
-        let topics = posted.own.mostSeriousFirst.grouped(by: \.subject.topic)
+        let topics = posted.own.sortedBySeverity.grouped(by: \.subject.topic)
         let ranked = topics.map { $0[0] } + topics.flatMap { $0.dropFirst() }
         // A failing webhook cannot announce itself, so that alarm must not be cut off.
-        let webhookFirst = ranked.filter(\.isAboutWebhook) + ranked.filter { !$0.isAboutWebhook }
+        let webhookFirst = ranked.filter(\.isWebhookFailure) + ranked.filter { !$0.isWebhookFailure }
 
         var problems = webhookFirst.prefix(Self.maxHeartbeatAlarms).map(ClusterProblem.init)
         if let rejection = currentRejections.min(by: { $0.app < $1.app }) {

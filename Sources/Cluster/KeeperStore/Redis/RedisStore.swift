@@ -199,7 +199,7 @@ package final class RedisStore: Store {
     private func keepBudget() async {
         repeat {
             if let memory = try? await runner.serverInfo(section: "memory").memory {
-                session.budget.note(memory)
+                session.budget.record(memory)
             }
             logger.log(session.budget.value.isSuspended ? .redisBudgetSuspended : nil, on: .budget)
         } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))

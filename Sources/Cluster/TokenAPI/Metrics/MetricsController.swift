@@ -50,7 +50,7 @@ package struct MetricsController: Sendable {
         let measurements = node.measurements
         let detailed = scope == .all ? status.credentials : unhealthy(among: status.credentials)
 
-        var metrics = MetricsText(listsAllApps: scope == .all)
+        var metrics = MetricsText(includesAllApps: scope == .all)
         metrics.addState(of: status)
         metrics.add(diagnosis.alarms)
         metrics.addSummary(of: status.credentials)

@@ -121,7 +121,7 @@ struct DropInController: Sendable {
             for app in apps {
                 guard let holder = Directory.KeyHolder(appSecret: secret, of: app) else { continue }
                 try requester.accept(as: holder)
-                requester.attribution.note(app: app)
+                requester.attribution.record(app: app)
                 return Login(app: app, keyHolder: holder)
             }
             throw APIError(.unauthorized, .secretUnknown, errcode: errcode)
@@ -140,7 +140,7 @@ struct DropInController: Sendable {
 
         do {
             let app = try requester.directory.app(among: apps, for: client)
-            requester.attribution.note(app: app)
+            requester.attribution.record(app: app)
             return Login(app: app, keyHolder: keyHolder)
         } catch {
             switch error {
@@ -186,7 +186,7 @@ struct DropInController: Sendable {
         parameters: RequestParameters
     ) throws(APIError) -> JSONResponse {
         let app = try app(openedBy: parameters.require("access_token", errcode: 41_001), for: request)
-        request.requester.attribution.note(app: app)
+        request.requester.attribution.record(app: app)
         let reading: Reading
         do {
             reading = try tokens.serve(app, ticket: app.ticketType(named: name))

@@ -48,7 +48,7 @@ package final class TrafficRecorder: Sendable {
     package var losses: Losses { currentLosses.withLock { $0 } }
 
     /// Counts a request that the node served itself, which does not appear in the call log.
-    package func noteRead(_ key: UsageKey, hasFailed: Bool, at now: Date = .now) {
+    package func recordRead(_ key: UsageKey, hasFailed: Bool, at now: Date = .now) {
         let counts = UsageCounts(calls: 1, failed: hasFailed ? 1 : 0, reads: 1)
         notes.withLock { Self.add(counts, to: key, in: &$0.usage[BeijingDay.Hour(of: now), default: [:]]) }
     }

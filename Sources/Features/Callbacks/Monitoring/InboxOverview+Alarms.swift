@@ -47,7 +47,7 @@ extension InboxOverview {
             aboutBacklogs += Self.backlogAlarms(about: queue, of: subscriber, at: now)
             alarms += Self.replyAlarm(about: queue, of: subscriber, at: now).map { [$0] } ?? []
         }
-        return Array((alarms + aboutBacklogs).mostSeriousFirst.prefix(Self.maxAlarms))
+        return Array((alarms + aboutBacklogs).sortedBySeverity.prefix(Self.maxAlarms))
     }
 
     /// The subscribers that recently had an event which did not decrypt.

@@ -76,7 +76,7 @@ struct InboxDocument: Encodable {
             let subscriber = directory.subscriber(id)
             return Row(
                 appid: id.app,
-                name: directory.app(id: id.app.rawValue)?.nameBesidesID,
+                name: directory.app(id: id.app.rawValue)?.customName,
                 id: id.name,
                 corpid: id.corporation,
                 url: subscriber?.url?.description,

@@ -21,11 +21,11 @@ extension CallRecord {
         failure: APIError?,
         took duration: Duration
     ) {
-        let facts = requester.attribution.facts
+        let details = requester.attribution.details
         let directory = requester.directory
         // An expired pass is never accepted, but the failure still identifies its client.
-        guard let client = facts.client ?? failure?.client else { return nil }
-        let app = facts.app ?? Self.app(meantBy: client, query: query, in: directory)
+        guard let client = details.client ?? failure?.client else { return nil }
+        let app = details.app ?? Self.app(meantBy: client, query: query, in: directory)
 
         self.init(at: .now, client: client, app: app?.rawValue ?? "", path: path.recorded(knownTo: directory))
         status = response.status.code
@@ -33,10 +33,10 @@ extension CallRecord {
         if let failure {
             errcode = failure.errcode ?? failure.status.code
         } else {
-            errcode = facts.errcode
-            rid = facts.rid
+            errcode = details.errcode
+            rid = details.rid
         }
-        if let message = failure?.message ?? facts.error {
+        if let message = failure?.message ?? details.error {
             error = message.code
             errorMessage = message.fullText
         }

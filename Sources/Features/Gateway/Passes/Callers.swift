@@ -35,7 +35,7 @@ package struct Callers: Sendable {
             let (pass, holder) = try passes.verify(credential, from: requester)
             try requester.accept(as: holder)
             let app = try directory.app(id: pass.app, calledBy: holder.client)
-            requester.attribution.note(app: app)
+            requester.attribution.record(app: app)
             return Caller(client: holder.client, passApp: app)
         }
 
@@ -62,7 +62,7 @@ package struct Callers: Sendable {
             return Caller(client: client)
         }
         // SDKs append `access_token` last, so it may be among the parameters beyond the parsing limit.
-        guard !query.areTooMany else { throw APIError(.forbidden, .malformedCall(client: nil)) }
+        guard !query.exceedsLimit else { throw APIError(.forbidden, .malformedCall(client: nil)) }
         return nil
     }
 

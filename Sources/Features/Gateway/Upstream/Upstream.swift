@@ -70,9 +70,9 @@ final class Upstream: Sendable {
     ) -> PartialResponse {
         let reply = response.body.count <= Self.peekBytes ? WeChatReply(relayed: response) : nil
         counter.count(call, as: response.status < 300 ? .errcode(reply?.errcode ?? 0) : .httpError(response.status))
-        call.requester.attribution.note { facts in
-            facts.errcode = reply?.errcode ?? 0
-            facts.rid = reply?.requestID
+        call.requester.attribution.update { details in
+            details.errcode = reply?.errcode ?? 0
+            details.rid = reply?.requestID
         }
         if let reply {
             updateAddressAlarm(after: call, reply, token: token)

@@ -79,7 +79,7 @@ struct DemoHistory {
     private func noteRequest(of program: DemoProgram, at time: Date) {
         let path = program.request.path
         if program.request == .token || program.request == .ticket {
-            recorder.noteRead(
+            recorder.recordRead(
                 UsageKey(client: program.client, app: program.app, path: path),
                 hasFailed: false,
                 at: time

@@ -66,7 +66,7 @@ extension Localized {
 
 extension Alarm {
     /// Whether it says that the webhook itself fails.
-    package var isAboutWebhook: Bool { kind == "webhook-failing" }
+    package var isWebhookFailure: Bool { kind == "webhook-failing" }
 
     /// The webhook also receives this alarm once it recovers, so the text must still be true then.
     package static func webhookFailing(on node: NodeName, error: String) -> Alarm {

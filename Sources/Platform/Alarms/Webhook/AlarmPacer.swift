@@ -40,7 +40,7 @@ struct AlarmPacer {
         return now >= backOff.until
     }
 
-    mutating func noteSent(_ reports: [AlarmReport], at now: Instant) {
+    mutating func recordSuccess(_ reports: [AlarmReport], at now: Instant) {
         for topic in Set(reports.map(Topic.init)) {
             let pause = nextPause(for: topic, at: now)
             backOffs[topic] = BackOff(pause: pause, until: now + pause)
@@ -48,7 +48,7 @@ struct AlarmPacer {
         nextMessageAt = now + Self.minPause
     }
 
-    mutating func noteFailure(at now: Instant) {
+    mutating func recordFailure(at now: Instant) {
         nextMessageAt = now + Self.retryPause
     }
 

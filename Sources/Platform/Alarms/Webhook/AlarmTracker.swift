@@ -36,7 +36,7 @@ struct AlarmTracker {
 
     /// Records the current alarms, and returns the reports to send now, in the same order.
     ///
-    /// After trying to send them, call `noteSent` or `noteFailed` before calling this again.
+    /// After trying to send them, call `recordSuccess` or `recordFailure` before calling this again.
     ///
     /// - Parameters:
     ///   - alarms: The alarms that this node has to raise.
@@ -62,7 +62,7 @@ struct AlarmTracker {
         return reports.filter { pacer.allows($0, at: now) }
     }
 
-    mutating func noteSent(_ reports: [AlarmReport], at now: Instant) {
+    mutating func recordSuccess(_ reports: [AlarmReport], at now: Instant) {
         for report in reports {
             for alarm in report.alarms {
                 if report.state == .cleared {
@@ -73,10 +73,10 @@ struct AlarmTracker {
                 }
             }
         }
-        pacer.noteSent(reports, at: now)
+        pacer.recordSuccess(reports, at: now)
     }
 
-    mutating func noteFailed(_ reports: [AlarmReport], at now: Instant) {
+    mutating func recordFailure(_ reports: [AlarmReport], at now: Instant) {
         for report in reports {
             for alarm in report.alarms {
                 entries[alarm.subject]?.needsAllClear = true
@@ -86,7 +86,7 @@ struct AlarmTracker {
                 }
             }
         }
-        pacer.noteFailure(at: now)
+        pacer.recordFailure(at: now)
     }
 
     private mutating func updateEntries(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) {
@@ -111,12 +111,12 @@ struct AlarmTracker {
             return now - entry.lastSeen >= Self.debounceInterval ? .cleared : nil
         }
 
-        let needsAnotherRemedy = entry.alarm.remedy != nil && entry.alarm.remedy != entry.lastDelivery?.remedy
-        if let delivery = entry.lastDelivery, !needsAnotherRemedy {
+        let hasNewRemedy = entry.alarm.remedy != nil && entry.alarm.remedy != entry.lastDelivery?.remedy
+        if let delivery = entry.lastDelivery, !hasNewRemedy {
             return now - delivery.sentAt >= entry.alarm.reminderInterval ? .ongoing : nil
         }
 
-        let hasLasted = now - entry.firstSeen >= Self.debounceInterval
-        return entry.alarm.isUrgent || hasLasted ? .raised : nil
+        let isPastDebounce = now - entry.firstSeen >= Self.debounceInterval
+        return entry.alarm.isUrgent || isPastDebounce ? .raised : nil
     }
 }

@@ -31,7 +31,7 @@ struct AccessMiddleware: RouterMiddleware {
                 initiator: request.initiator,
                 query: context.query
             )
-            guard route.passesOn(request.method) else { return wrongMethod(request) }
+            guard route.accepts(request.method) else { return wrongMethod(request) }
             let response = try await next(request, context)
 
             // An admin may revoke its own key and must still get the response. A change checks the key when it commits.
@@ -41,7 +41,7 @@ struct AccessMiddleware: RouterMiddleware {
             return response
         } catch let failure as APIError {
             // To the handler, a body that was cut short by a revocation looks like any other incomplete one.
-            throw route.inStyleOfAudience(context.requester.revocation ?? failure)
+            throw route.formatError(context.requester.revocation ?? failure)
         }
     }
 

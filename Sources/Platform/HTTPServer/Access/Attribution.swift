@@ -5,9 +5,9 @@ import Synchronization
 
 /// What is known about a request so far, for the call log and usage statistics.
 ///
-/// Each step records what it learns, so the facts are available when the request is logged even if a later step throws.
+/// Each step records what it learns, so the request can be logged even if a later step throws.
 package final class Attribution: Sendable {
-    package struct Facts: Sendable {
+    package struct Details: Sendable {
         /// The id of the client that sent the key or pass, empty for a keyless call, or nil if unauthenticated.
         package var client: String?
         /// The digest of the request's key, if the key was accepted or has expired.
@@ -21,16 +21,16 @@ package final class Attribution: Sendable {
         package var error: Message?
     }
 
-    private let current = Mutex(Facts())
+    private let current = Mutex(Details())
 
-    package var facts: Facts { current.withLock { $0 } }
+    package var details: Details { current.withLock { $0 } }
 
-    /// Updates the facts under the lock.
-    package func note(_ change: (inout Facts) -> Void) {
+    /// Updates the details under the lock.
+    package func update(_ change: (inout Details) -> Void) {
         current.withLock { change(&$0) }
     }
 
-    package func note(app: App) {
-        note { $0.app = app.id }
+    package func record(app: App) {
+        update { $0.app = app.id }
     }
 }

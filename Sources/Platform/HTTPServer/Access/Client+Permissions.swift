@@ -10,7 +10,7 @@ extension Directory.KeyHolder {
     /// All such callers share one synthetic client. Returns nil if `text` is not the AppSecret or `drop-in` does not
     /// allow this.
     package init?(appSecret text: String, of app: App) {
-        guard app.takesSecretAsKey, Crypto.isEqual(app.secret.reveal().utf8, text.utf8) else { return nil }
+        guard app.acceptsSecretAsKey, Crypto.isEqual(app.secret.reveal().utf8, text.utf8) else { return nil }
         let client = Client(holdingSecretOf: app)
         self.init(client: client, key: client.keys[0])
     }
@@ -23,7 +23,7 @@ extension Directory {
         guard id.hasPrefix(Client.appSecretPrefix) else { return nil }
 
         let appID = String(id.dropFirst(Client.appSecretPrefix.count))
-        guard let app = app(id: appID), app.takesSecretAsKey else { return nil }
+        guard let app = app(id: appID), app.acceptsSecretAsKey else { return nil }
         return Client(holdingSecretOf: app)
     }
 }

@@ -28,7 +28,7 @@ struct Gatekeeper: Sendable {
     ) throws(APIError) -> Client? {
         guard case .client(let permission) = route.audience else { return nil }
 
-        let isCrossSite = Self.couldDoHarm(initiator, with: permission)
+        let isCrossSite = Self.isCSRFRisk(initiator, with: permission)
         let client: Client
         if authorization == nil, let session, Sessions.permissions.contains(permission) {
             client = try authenticate(session: session, from: requester, isCrossSite: isCrossSite)
@@ -72,7 +72,7 @@ struct Gatekeeper: Sendable {
         return holder.client
     }
 
-    private static func couldDoHarm(_ initiator: Initiator, with permission: Client.Permission) -> Bool {
+    private static func isCSRFRisk(_ initiator: Initiator, with permission: Client.Permission) -> Bool {
         switch initiator {
         case .caller:
             return false
@@ -92,7 +92,7 @@ extension Requester {
         guard let client else { throw .keyMissing }
         do {
             let app = try directory.app(id: name, for: client)
-            attribution.note(app: app)
+            attribution.record(app: app)
             return app
         } catch {
             // Do not quote the name, which may be a secret in the wrong place.

@@ -12,8 +12,8 @@ extension Requester {
     ///
     /// It is a 401 if the key has been revoked or has expired, and a 403 if the client has lost any permission.
     package var revocation: APIError? {
-        let facts = attribution.facts
-        guard let id = facts.client, let digest = facts.keyDigest else { return nil }
+        let details = attribution.details
+        guard let id = details.client, let digest = details.keyDigest else { return nil }
         let latest = currentDirectory.value
 
         guard let client = latest.clientOrAppSecretHolder(id: id),

@@ -52,14 +52,16 @@ package struct Requester: Sendable {
 
     /// Looks up the client that owns a key, or returns nil if the key is unknown or has expired.
     package func holder(ofKey key: String) -> Directory.KeyHolder? {
-        guard let holder = directory.holderEvenIfExpired(ofKey: key), !rejectIfExpired(holder.key) else { return nil }
+        guard let holder = directory.holderIncludingExpired(ofKey: key), !rejectIfExpired(holder.key) else {
+            return nil
+        }
         return holder
     }
 
     /// Returns whether the key has expired, and if so records the attempt so that the console shows who still uses it.
     package func rejectIfExpired(_ key: Client.Key) -> Bool {
         guard key.hasExpired else { return false }
-        attribution.note { $0.keyDigest = key.digest }
+        attribution.update { $0.keyDigest = key.digest }
         return true
     }
 
@@ -79,13 +81,13 @@ package struct Requester: Sendable {
         let client = holder.client
         // Most clients have no `from` setting, so skip the cost of resolving the address.
         guard client.networks.isEmpty || client.mayConnect(from: address) else {
-            attribution.note { $0.client = client.id }
+            attribution.update { $0.client = client.id }
             throw client.rejection(.addressNotAllowed(client: client.id, address: address))
         }
-        connection.noteUse(by: client)
-        attribution.note { facts in
-            facts.client = client.id
-            facts.keyDigest = holder.key.digest
+        connection.recordUse(by: client)
+        attribution.update { details in
+            details.client = client.id
+            details.keyDigest = holder.key.digest
         }
         // A key in the body may arrive long after the `directory` snapshot was taken.
         if currentDirectory.value !== directory {

@@ -73,9 +73,9 @@ struct CheckedHead {
             } else if name.equalsIgnoringCase("content-length") {
                 contentLength = Int(value.trimmed) ?? .max
             } else if name.equalsIgnoringCase("transfer-encoding") {
-                try noteTransferEncoding(value)
+                try checkTransferEncoding(value)
             } else if name.equalsIgnoringCase("expect") {
-                try noteExpectation(value)
+                try checkExpectHeader(value)
             } else if name.equalsIgnoringCase("x-forwarded-for") {
                 forwardedFor = forwardedFor.map { "\($0),\(value)" } ?? value
             } else if name.equalsIgnoringCase("cookie") {
@@ -89,8 +89,8 @@ struct CheckedHead {
 
         guard byteCount <= Self.maxHeaderBytes else { throw APIError(.requestHeaderFieldsTooLarge, .headTooLarge) }
         guard authorizationCount <= 1 else { throw APIError(.badRequest, .wrongParameterCount(name: "Authorization")) }
-        let mayLackHost = head.version == .http1_0 && hostCount == 0
-        guard hostCount == 1 || mayLackHost else { throw APIError(.badRequest, .wrongParameterCount(name: "Host")) }
+        let isHostOptional = head.version == .http1_0 && hostCount == 0
+        guard hostCount == 1 || isHostOptional else { throw APIError(.badRequest, .wrongParameterCount(name: "Host")) }
         if needsCleaning {
             head.headers = HTTPHeaders(head.headers.compactMap(Self.cleaned))
         }
@@ -110,16 +110,16 @@ struct CheckedHead {
     ///
     /// llhttp skips spaces after `chunked`, but treats a tab as part of the word. If such a request also offers an
     /// upgrade, llhttp ends it after the head without an error, and the call would reach WeChat with an empty body.
-    private mutating func noteTransferEncoding(_ value: String) throws(APIError) {
+    private mutating func checkTransferEncoding(_ value: String) throws(APIError) {
         let hasTab = value.utf8.contains(UInt8(ascii: "\t"))
-        let saysChunked = value.trimmed.equalsIgnoringCase("chunked") && !hasTab
-        guard saysChunked, head.version == .http1_1, !isChunked else {
+        let isChunkedValue = value.trimmed.equalsIgnoringCase("chunked") && !hasTab
+        guard isChunkedValue, head.version == .http1_1, !isChunked else {
             throw APIError(.notImplemented, .unsupportedHTTP(name: "Transfer-Encoding"))
         }
         isChunked = true
     }
 
-    private mutating func noteExpectation(_ value: String) throws(APIError) {
+    private mutating func checkExpectHeader(_ value: String) throws(APIError) {
         guard value.trimmed.equalsIgnoringCase("100-continue") else {
             throw APIError(.expectationFailed, .unsupportedHTTP(name: "Expect"))
         }

@@ -89,11 +89,11 @@ package final class Connection: Sendable {
         channel.triggerUserOutboundEvent(ContinueEvent(), promise: nil)
     }
 
-    package func noteInputClosed() {
+    package func markInputClosed() {
         isInputClosed.store(true, ordering: .relaxed)
     }
 
-    func noteUse(by client: Client) {
+    func recordUse(by client: Client) {
         let usage = Usage(client: client.id, lastUse: channel.eventLoop.now)
         currentUsage.withLock { $0 = usage }
     }

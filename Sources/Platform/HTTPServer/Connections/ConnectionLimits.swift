@@ -2,7 +2,7 @@ import NIOCore
 
 /// The connection limit and the timeouts of one port.
 package struct ConnectionLimits: Sendable {
-    private static let maxAcceptsPerTurn = 128
+    private static let maxAcceptsPerTick = 128
 
     /// The caps of all features.
     let budget: ResourceBudget
@@ -26,7 +26,7 @@ package struct ConnectionLimits: Sendable {
     ///
     /// With thousands of busy connections a tick is long, and with NIO's default of 4 a health check would wait in the
     /// backlog for seconds. One tick can overshoot `count` by this many connections, which the budget allows for.
-    var acceptsPerTurn: Int { max(1, min(count / 16, Self.maxAcceptsPerTurn)) }
+    var acceptsPerTick: Int { max(1, min(count / 16, Self.maxAcceptsPerTick)) }
 
     /// The limits for `node.public`.
     var forPublicPort: ConnectionLimits {

@@ -201,7 +201,7 @@ struct ConnectionState {
             ignoreRemainingInput()
         }
         if isQuiescing || isDraining {
-            exchange.makeLast()
+            exchange.disableKeepAlive()
         }
         exchange.respond(with: &head)
     }
@@ -268,8 +268,8 @@ struct ConnectionState {
     /// A caller may half-close right after sending its request and still wait for the response.
     mutating func inputClosed() -> Bool {
         isInputClosed = true
-        let owesResponse = phase == .responding || phase == .sending
-        return !owesResponse
+        let isResponsePending = phase == .responding || phase == .sending
+        return !isResponsePending
     }
 
     mutating func close() {

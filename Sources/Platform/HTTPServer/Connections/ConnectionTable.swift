@@ -64,24 +64,24 @@ final class ConnectionTable: Sendable {
     /// Sorts connections so that the first one to evict comes last.
     private static func byPriority(_ connections: [Connection]) -> [Connection] {
         let candidates = connections.map { Candidate(connection: $0, usage: $0.usage) }
-        var ofClients: [String: [Candidate]] = [:]
+        var byClient: [String: [Candidate]] = [:]
         var unauthenticatedByAddress: [IPAddress: [Candidate]] = [:]
         for candidate in candidates.sorted(by: { $0.usage.lastUse > $1.usage.lastUse }) {
             if let client = candidate.usage.client {
-                ofClients[client, default: []].append(candidate)
+                byClient[client, default: []].append(candidate)
             } else {
                 unauthenticatedByAddress[candidate.connection.peerAddress, default: []].append(candidate)
             }
         }
-        let unauthenticated = takingTurns(Array(unauthenticatedByAddress.values))
-        return takingTurns(Array(ofClients.values) + [unauthenticated]).map(\.connection)
+        let unauthenticated = interleaved(Array(unauthenticatedByAddress.values))
+        return interleaved(Array(byClient.values) + [unauthenticated]).map(\.connection)
     }
 
     /// Interleaves the queues round-robin, so that the surplus of the longest queue comes last.
     ///
     /// Each round is ordered by most recent use, so a flood from many addresses cannot evict a new connection by
     /// chance.
-    private static func takingTurns(_ queues: [[Candidate]]) -> [Candidate] {
+    private static func interleaved(_ queues: [[Candidate]]) -> [Candidate] {
         let numbered = queues.flatMap { $0.enumerated() }
         let sorted = numbered.sorted { first, second in
             guard first.offset == second.offset else { return first.offset < second.offset }

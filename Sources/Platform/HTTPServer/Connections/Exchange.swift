@@ -25,7 +25,7 @@ struct Exchange {
     /// The decoder's own limits do not count whitespace or chunk extensions.
     private static let maxFramingBytes = CheckedHead.maxTargetBytes + CheckedHead.maxHeaderBytes + 512
     /// Every chunk costs CPU time, and our own paths only take small bodies, some of them without authentication.
-    private static let maxChunksOfSmallBody = 256
+    private static let maxSmallBodyChunks = 256
 
     private(set) var ending = Ending.keepAlive
     /// Whether the head of the response has been written.
@@ -55,7 +55,7 @@ struct Exchange {
         let hasBody = request.isChunked || request.contentLength > 0
         requestBody = hasBody && request.expectsContinue ? .awaitingContinue : .arriving
         if request.isChunked, isOwnPath(request.head.uri) {
-            chunksLeft = Self.maxChunksOfSmallBody
+            chunksLeft = Self.maxSmallBodyChunks
         }
 
         let isHTTP11 = head.version == .http1_1
@@ -65,7 +65,7 @@ struct Exchange {
         // NIO's decoder stops after a request that offers an upgrade, as Java's HttpClient does by default.
         let mayKeepAlive = isHTTP11 && request.isKeepAlive && !request.offersUpgrade
         if !mayKeepAlive {
-            makeLast()
+            disableKeepAlive()
         }
         return request
     }
@@ -113,12 +113,12 @@ struct Exchange {
     // MARK: The response
 
     /// Closes the connection after this response.
-    mutating func makeLast() {
+    mutating func disableKeepAlive() {
         guard ending == .keepAlive else { return }
         ending = .close
     }
 
-    /// Like `makeLast`, but for a caller that may still be sending when the response ends.
+    /// Like `disableKeepAlive`, but for a caller that may still be sending when the response ends.
     mutating func ignoreRemainingInput() {
         ending = .linger
     }
@@ -133,7 +133,7 @@ struct Exchange {
             // The encoder uses chunked encoding for a body of unknown length, unless the response is HTTP/1.0.
             head.version = .http1_0
             isDelimitedByClose = true
-            makeLast()
+            disableKeepAlive()
         }
         if ending != .keepAlive {
             head.headers.add(name: "Connection", value: "close")

@@ -271,7 +271,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         case is ChannelShouldQuiesceEvent:
             if state.quiesce() { close() }
         case ChannelEvent.inputClosed:
-            connection.noteInputClosed()
+            connection.markInputClosed()
             if state.inputClosed() { close() }
         case ChannelEvent.outputClosed:
             // Hide this from the router. Otherwise a late response would make it close a connection that must linger.

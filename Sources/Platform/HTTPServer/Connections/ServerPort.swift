@@ -43,7 +43,7 @@ struct ServerPort: Sendable {
                 // Accepted connections inherit this option. The one after it applies only to the listener.
                 let option = ChannelOptions.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT))
                 try? await listener.setOption(option, value: Self.maxUnsentBytes).get()
-                try? await listener.setOption(.maxMessagesPerRead, value: UInt(limits.acceptsPerTurn)).get()
+                try? await listener.setOption(.maxMessagesPerRead, value: UInt(limits.acceptsPerTick)).get()
                 await onListening(listener.localAddress?.port ?? 0)
             },
             eventLoopGroupProvider: .shared(eventLoops),

@@ -6,7 +6,7 @@ import KeeperConfiguration
 
 /// Renders large answers one at a time, away from the threads that serve callers, on at most half a core.
 package final class RenderQueue: Sendable {
-    private static let maxRestSeconds = 1.0
+    private static let maxPauseSeconds = 1.0
 
     /// An answer may have megabytes, and holds its slot until the caller has read it.
     let slots: Slots
@@ -31,7 +31,7 @@ package final class RenderQueue: Sendable {
         return await withCheckedContinuation { continuation in
             queue.async { [queue] in
                 let took = ContinuousClock().measure { continuation.resume(returning: body()) }
-                let rest = min(took.inSeconds, Self.maxRestSeconds)
+                let rest = min(took.inSeconds, Self.maxPauseSeconds)
                 queue.suspend()
                 DispatchQueue.global().asyncAfter(deadline: .now() + rest) { queue.resume() }
             }

@@ -9,14 +9,14 @@ enum MultipartForm {
     /// Returns the named parts, with only the first line of each as its value.
     static func fields(in body: [UInt8]) -> [(name: String, value: String)] {
         var fields: [(name: String, value: String)] = []
-        var nameOfPart: String?
+        var partName: String?
         var followsEmptyLine = false
         for line in body.split(separator: UInt8(ascii: "\n"), maxSplits: maxLines, omittingEmptySubsequences: false) {
-            if followsEmptyLine, let name = nameOfPart {
+            if followsEmptyLine, let name = partName {
                 fields.append((name, String(utf8: line).trimmed))
-                nameOfPart = nil
+                partName = nil
             } else if String(utf8: line.prefix(dispositionHeader.utf8.count)).equalsIgnoringCase(dispositionHeader) {
-                nameOfPart = name(inDisposition: line)
+                partName = name(inDisposition: line)
             }
             // An empty line still has its carriage return.
             followsEmptyLine = line.count <= 1

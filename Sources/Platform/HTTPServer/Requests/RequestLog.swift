@@ -24,7 +24,7 @@ package final class RequestLog: Sendable {
     /// Counts and logs a failure if its status is 401, 403 or 429.
     ///
     /// If `isThrottled` is false, the calling code must limit the rate itself.
-    package func note(_ failure: APIError, from address: IPAddress, isThrottled: Bool = true) {
+    package func record(_ failure: APIError, from address: IPAddress, isThrottled: Bool = true) {
         guard Self.rejectionStatuses.contains(failure.status) else { return }
         counts.withLock { $0[failure.status.code, default: 0] += 1 }
         guard !failure.isRoutine else { return }

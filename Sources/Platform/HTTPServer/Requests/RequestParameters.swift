@@ -9,7 +9,7 @@ package struct RequestParameters: Sendable {
     package static let maxUnauthenticatedBodyBytes = 4 << 10
     /// The most parameters in a call to WeChat, since each costs a few hashes even for an unauthenticated caller.
     package static let maxCount = 100
-    /// Parsing one extra parameter lets `areTooMany` detect that the rest was skipped.
+    /// Parsing one extra parameter lets `exceedsLimit` detect that the rest was skipped.
     private static let parsingLimit = maxCount + 1
     private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
 
@@ -43,7 +43,7 @@ package struct RequestParameters: Sendable {
     }
 
     /// Whether there are more than `maxCount` parameters, in which case `pairs` may be incomplete.
-    package var areTooMany: Bool { pairs.count > Self.maxCount }
+    package var exceedsLimit: Bool { pairs.count > Self.maxCount }
 
     /// The first non-empty value with this name.
     package subscript(name: String) -> String? {

@@ -15,10 +15,10 @@ struct ReadCountingMiddleware: RouterMiddleware {
     ) async throws -> Response {
         do {
             let response = try await next(request, context)
-            observer.noteRead(at: path, by: context.requester, hasFailed: response.status != .ok)
+            observer.recordRead(at: path, by: context.requester, hasFailed: response.status != .ok)
             return response
         } catch {
-            observer.noteRead(at: path, by: context.requester, hasFailed: true)
+            observer.recordRead(at: path, by: context.requester, hasFailed: true)
             throw error
         }
     }

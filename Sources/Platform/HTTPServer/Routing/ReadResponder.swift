@@ -43,7 +43,9 @@ struct ReadResponder: Sendable {
         // Split the target the same way as Hummingbird does.
         let target = Array(request.head.uri.utf8)
         let path = target.prefix { $0 != UInt8(ascii: "?") }
-        guard let route = routesByPath[String(utf8: path)], isUsual(request, for: route.audience) else { return nil }
+        guard let route = routesByPath[String(utf8: path)], isFastPathEligible(request, for: route.audience) else {
+            return nil
+        }
 
         let query = target.dropFirst(path.count + 1).prefix { $0 != UInt8(ascii: "#") }
         return PendingRead(request, route: route, query: query)
@@ -52,7 +54,7 @@ struct ReadResponder: Sendable {
     /// Returns the response, or nil if the request cannot be served from memory after all.
     func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
         let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory)
-        defer { observer.noteKey(of: requester) }
+        defer { observer.recordKeyUse(of: requester) }
         var request = ReadRequest(
             method: read.request.head.method == .POST ? .post : .get,
             path: read.route.path,
@@ -70,17 +72,17 @@ struct ReadResponder: Sendable {
                 query: request.query
             )
             guard let response = try read.route.read?(request) else { return nil }
-            observer.noteRead(at: read.route.path, by: requester, hasFailed: false)
+            observer.recordRead(at: read.route.path, by: requester, hasFailed: false)
             return response
         } catch {
-            observer.noteRead(at: read.route.path, by: requester, hasFailed: true)
-            log.note(error, from: requester.address)
+            observer.recordRead(at: read.route.path, by: requester, hasFailed: true)
+            log.record(error, from: requester.address)
             let language = Language(tag: read.request.head.headers.first(name: "Accept-Language"))
-            return JSONResponse(read.route.inStyleOfAudience(error), in: language)
+            return JSONResponse(read.route.formatError(error), in: language)
         }
     }
 
-    private func isUsual(_ request: CheckedHead, for audience: Route.Audience) -> Bool {
+    private func isFastPathEligible(_ request: CheckedHead, for audience: Route.Audience) -> Bool {
         guard !request.isChunked, !request.hasContentEncoding, !request.hasBrowserHeader else { return false }
         let method = request.head.method
         let isBareGet = method == .GET && request.contentLength == 0

@@ -19,8 +19,8 @@ struct RootResponder: HTTPResponder {
     }
 
     // An SDK behind two proxies stays well below these.
-    private static let usualHeadBytes = 2048
-    private static let usualHeaderCount = 32
+    private static let typicalHeadBytes = 2048
+    private static let typicalHeaderCount = 32
 
     let router: RouterResponder<RouteContext>
     let connections: ConnectionTable
@@ -41,7 +41,7 @@ struct RootResponder: HTTPResponder {
             }
         }
         let requester = Requester(on: connection, forwardedFor: request.headers[.xForwardedFor], directory: directory)
-        defer { observer.noteKey(of: requester) }
+        defer { observer.recordKeyUse(of: requester) }
         let query = RequestParameters(query: ArraySlice((request.uri.query ?? "").utf8))
         let source = RouteContext.Source(requester: requester, query: query, logger: context.logger)
         var request = request
@@ -50,7 +50,7 @@ struct RootResponder: HTTPResponder {
         do {
             return try await router.respond(to: request, context: RouteContext(source: source))
         } catch let failure as APIError {
-            log.note(failure, from: requester.address)
+            log.record(failure, from: requester.address)
             return Response(failure, to: request)
         } catch let error as HTTPError where error.status == .notFound {
             // This happens only at `node.public`, whose router has no gateway behind it.
@@ -65,10 +65,10 @@ struct RootResponder: HTTPResponder {
     }
 
     private static func hasLargeHead(_ request: Request) -> Bool {
-        guard request.headers.count <= usualHeaderCount else { return true }
+        guard request.headers.count <= typicalHeaderCount else { return true }
         let targetBytes = request.head.path?.utf8.count ?? 0
         let hostBytes = request.head.authority?.utf8.count ?? 0
         let headerBytes = request.headers.reduce(0) { $0 + $1.name.rawName.utf8.count + $1.value.utf8.count }
-        return targetBytes + hostBytes + headerBytes > usualHeadBytes
+        return targetBytes + hostBytes + headerBytes > typicalHeadBytes
     }
 }

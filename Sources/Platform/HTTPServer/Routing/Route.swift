@@ -88,11 +88,11 @@ package struct Route: Sendable {
     /// Whether the handler receives requests with this method.
     ///
     /// On WeChat's paths, the handler rejects a wrong method the way WeChat does.
-    func passesOn(_ method: HTTPRequest.Method) -> Bool {
+    func accepts(_ method: HTTPRequest.Method) -> Bool {
         audience == .sdk || allowedMethods.contains(method)
     }
 
-    func inStyleOfAudience(_ failure: APIError) -> APIError {
+    func formatError(_ failure: APIError) -> APIError {
         audience == .sdk ? failure.inWeChatStyle : failure
     }
 

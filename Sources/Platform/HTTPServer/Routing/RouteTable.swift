@@ -6,10 +6,10 @@ package import Hummingbird
 /// It is called on the thread that serves the request, so it must not block.
 package protocol RequestObserver: Sendable {
     /// Called at the end of every request.
-    func noteKey(of requester: Requester)
+    func recordKeyUse(of requester: Requester)
 
     /// Called at the end of every request to a route that `countsAsRead`.
-    func noteRead(at path: String, by requester: Requester, hasFailed: Bool)
+    func recordRead(at path: String, by requester: Requester, hasFailed: Bool)
 }
 
 /// Every path that a node serves itself, from which it builds its routers.

@@ -64,7 +64,7 @@ extension JSONValue {
         // `.` and `..` from paths.
         let isKey = GeneratedKey.resembles(id) || directory.knows(key: id)
         if isKey || [".", ".."].contains(id) {
-            section.key("id").reject(allowed: .nameOfClient)
+            section.key("id").reject(allowed: .clientName)
         }
         try Self.finish(section, after: patch)
     }

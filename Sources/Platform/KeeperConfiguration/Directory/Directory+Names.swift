@@ -3,11 +3,11 @@ package import KeeperCore
 extension Directory {
     /// The name of a credential's app, if it has one besides its appid.
     package func appName(of id: CredentialID) -> String? {
-        app(id: id.app.rawValue)?.nameBesidesID
+        app(id: id.app.rawValue)?.customName
     }
 }
 
 extension App {
     /// Nil if it has no name but its appid.
-    package var nameBesidesID: String? { name == id.rawValue ? nil : name }
+    package var customName: String? { name == id.rawValue ? nil : name }
 }

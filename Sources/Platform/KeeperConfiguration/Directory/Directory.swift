@@ -127,12 +127,12 @@ package final class Directory: Sendable {
 
     /// Looks up the client that owns a key, or returns nil if the key is unknown or has expired.
     package func holder(ofKey key: String) -> KeyHolder? {
-        guard let holder = holderEvenIfExpired(ofKey: key) else { return nil }
+        guard let holder = holderIncludingExpired(ofKey: key) else { return nil }
         return holder.key.hasExpired ? nil : holder
     }
 
     /// Looks up the client that owns a key, ignoring surrounding whitespace such as the newline in a key file.
-    package func holderEvenIfExpired(ofKey key: String) -> KeyHolder? {
+    package func holderIncludingExpired(ofKey key: String) -> KeyHolder? {
         let key = key.trimmed
         guard key.utf8.count <= Self.maxKeyBytes else { return nil }
         return holdersByDigest[Crypto.sha256(key.utf8)]
@@ -140,7 +140,7 @@ package final class Directory: Sendable {
 
     /// Whether this is a client's key, including an expired one.
     package func knows(key: String) -> Bool {
-        holderEvenIfExpired(ofKey: key) != nil
+        holderIncludingExpired(ofKey: key) != nil
     }
 
     /// Whether a client with this permission has the address in its `from`, or has no `from` and the address is

@@ -72,7 +72,7 @@ extension Allowed {
         )
     }
 
-    package static let nameOfClient = Allowed(
+    package static let clientName = Allowed(
         en: "a name such as shop (not a client key, and not just dots)",
         zh: "shop 这样的名称，不能是密钥，也不能只有点号"
     )
@@ -136,7 +136,7 @@ extension Allowed {
 
     package static let variableName = Allowed(en: "the name of an environment variable", zh: "环境变量名")
 
-    package static let variableThatIsSet = Allowed.advice(en: "Set it in wxkeeper's environment", zh: "请先设置该变量")
+    package static let definedVariable = Allowed.advice(en: "Set it in wxkeeper's environment", zh: "请先设置该变量")
 
     package static let variableReference = Allowed(
         en: "${NAME}, or $${ for a literal ${",
@@ -189,7 +189,7 @@ extension Allowed {
         zh: "不带密码的 PEM 私钥"
     )
 
-    package static let keyOfFirstCertificate = Allowed(en: "the key of the first certificate", zh: "第一张证书的私钥")
+    package static let matchingKey = Allowed(en: "the key of the first certificate", zh: "第一张证书的私钥")
 
     package static let strongCertificate = Allowed(
         en: "a SHA-256 or stronger signature, and an ECDSA key or an RSA key of at least 2048 bits",
@@ -282,7 +282,7 @@ extension Allowed {
 
     package static let keyOrKeys = Allowed.advice(en: "Use only one of them", zh: "只能保留一个")
 
-    package static let adminOfItsOwn = Allowed.advice(
+    package static let separateAdminClient = Allowed.advice(
         en: "Create a separate client for that permission",
         zh: "请另建一个客户端来授予该权限"
     )
@@ -309,7 +309,7 @@ extension Allowed {
         )
     }
 
-    package static let portOfItsOwn = Allowed.advice(en: "Use a different port", zh: "请改用其他端口")
+    package static let separatePort = Allowed.advice(en: "Use a different port", zh: "请改用其他端口")
 
     package static let subscriberURL = Allowed(
         en: "an http:// or https:// URL, unless the subscriber has a client instead",
@@ -323,7 +323,7 @@ extension Allowed {
         zh: "主机为 node.subscriber-networks 范围内 IP 地址的 URL；其他主机只能写在配置文件里"
     )
 
-    package static let oneThatReplies = Allowed.advice(
+    package static let singleReplier = Allowed.advice(
         en: "Only one subscriber may reply",
         zh: "只能有一个订阅方负责回复"
     )

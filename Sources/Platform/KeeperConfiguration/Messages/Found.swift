@@ -48,7 +48,7 @@ extension Found {
 
     package static let nothing = Found(en: "missing value", zh: "未填写")
 
-    package static func text(_ text: Quotation) -> Found {
+    package static func text(_ text: QuotedText) -> Found {
         Found(en: "invalid value \(text)", zh: "不能填 \(text)")
     }
 
@@ -62,7 +62,7 @@ extension Found {
         Found(en: "conflicts with \(keyPath)", zh: "与 \(keyPath) 重复")
     }
 
-    package static func unknownKey(_ key: Quotation) -> Found {
+    package static func unknownKey(_ key: QuotedText) -> Found {
         Found(en: "unknown key \(key)", zh: "未知的配置项 \(key)")
     }
 
@@ -72,7 +72,7 @@ extension Found {
 
     package static let bothKeyAndKeys = Found(en: "both key and keys are set", zh: "同时配置了 key 和 keys")
 
-    package static let keyOfFile = Found(en: "this setting cannot be changed at run time", zh: "该项不能在线设置")
+    package static let fileOnlyKey = Found(en: "this setting cannot be changed at run time", zh: "该项不能在线设置")
 
     package static let otherName = Found(en: "the name does not match the one in the path", zh: "与路径中的名称不一致")
 
@@ -117,7 +117,7 @@ extension Found {
 
     package static let fileWithoutPrivateKey = Found(en: "the file contains no usable key", zh: "文件里没有可用的私钥")
 
-    package static let keyOfAnotherCertificate = Found(
+    package static let mismatchedKey = Found(
         en: "the key does not match the certificate",
         zh: "私钥与证书不匹配"
     )

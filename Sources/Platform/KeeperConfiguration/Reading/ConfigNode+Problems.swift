@@ -1,7 +1,7 @@
 extension ConfigNode {
     /// Records that this value is not what is `allowed`, describing the actual value unless `found` is given.
     func reject(found: Found? = nil, allowed: Allowed) {
-        let found = found ?? whatIsWritten
+        let found = found ?? foundValue
         guard !isGiven, let variableName else {
             reject(.mismatch(found: found, allowed: allowed))
             return
@@ -34,11 +34,11 @@ extension ConfigNode {
     var onlyInFile: ConfigNode {
         guard reader.isFromAPI else { return self }
         if isGiven {
-            reject(found: .keyOfFile, allowed: .onlyInFile)
+            reject(found: .fileOnlyKey, allowed: .onlyInFile)
         }
-        var leftOut = self
-        leftOut.yaml = nil
-        return leftOut
+        var omitted = self
+        omitted.yaml = nil
+        return omitted
     }
 
     /// Rejects this value if `text` has already appeared in the group.
@@ -81,11 +81,11 @@ extension ConfigNode {
     private func reject(unknown entry: YAML.Entry, knownKeys: [String]) {
         // The key is printed as part of the key path, so it must be printable and too short to be a secret.
         let isSafeToShow = entry.key.isName(limit: Self.minSecretLength - 1)
-        let place = child(isSafeToShow ? entry.key : "…", entry.value)
-        place.reject(found: .unknownKey(Self.quote(entry.key)), allowed: .oneOf(knownKeys, insteadOf: entry.key))
+        let location = child(isSafeToShow ? entry.key : "…", entry.value)
+        location.reject(found: .unknownKey(Self.quote(entry.key)), allowed: .oneOf(knownKeys, insteadOf: entry.key))
     }
 
-    private var whatIsWritten: Found {
+    private var foundValue: Found {
         switch yaml?.content {
         case nil, .null: .nothing
         case .text(let text): .text(Self.quote(text))
@@ -95,7 +95,7 @@ extension ConfigNode {
     }
 
     /// Shows text only if it is an appid or too short to be a secret, because a secret can be pasted anywhere.
-    private static func quote(_ text: String) -> Quotation {
+    private static func quote(_ text: String) -> QuotedText {
         let length = text.unicodeScalars.count
         let isSafeToShow = length < minSecretLength || text.looksLikeAppID
         return isSafeToShow ? .shown(text) : .hidden(length: length)

@@ -16,8 +16,8 @@ extension ConfigNode {
         guard let text = secretText() else { return nil }
 
         let allowedLength = minLength...Self.maxSecretLength
-        if let flaw = Self.flaw(inSecret: text, allowedLength: allowedLength) {
-            reject(found: flaw, allowed: .secret(length: allowedLength))
+        if let problem = Self.problem(inSecret: text, allowedLength: allowedLength) {
+            reject(found: problem, allowed: .secret(length: allowedLength))
             return nil
         }
         return Secret(text)
@@ -48,13 +48,13 @@ extension ConfigNode {
     /// Warns once per file if the file is world-readable and contains a literal secret rather than a `${NAME}`.
     private func warnIfPublic(_ writtenSecret: String?) {
         let isInFile = writtenSecret?.contains("${") == false
-        if isInFile && reader.owesPublicFileWarning {
+        if isInFile && reader.needsPublicFileWarning {
             warn(.publicConfiguration)
-            reader.owesPublicFileWarning = false
+            reader.needsPublicFileWarning = false
         }
     }
 
-    private static func flaw(inSecret text: String, allowedLength: ClosedRange<Int>) -> Found? {
+    private static func problem(inSecret text: String, allowedLength: ClosedRange<Int>) -> Found? {
         guard text.utf8.allSatisfy(\.isVisible) else { return .unprintableSecret }
 
         let isQuoted = ["\"", "'"].contains { text.hasPrefix($0) && text.hasSuffix($0) }

@@ -73,7 +73,7 @@ extension ConfigNode {
     private func rejectIdentity(_ error: TLSIdentity.ValidationError) {
         switch error {
         case .keyOfAnotherCertificate:
-            key("key").reject(found: .keyOfAnotherCertificate, allowed: .keyOfFirstCertificate)
+            key("key").reject(found: .mismatchedKey, allowed: .matchingKey)
         case .weakCertificate:
             key("certificate").reject(found: .weakCertificate, allowed: .strongCertificate)
         case .unsupportedCertificate:

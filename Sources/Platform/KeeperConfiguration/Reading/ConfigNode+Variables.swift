@@ -53,7 +53,7 @@ extension ConfigNode {
 
         // The operator may have written the secret itself in place of the name.
         let shownName = Self.looksLikeVariableName(name) ? name : "…"
-        reject(found: .unsetVariable(shownName), allowed: .variableThatIsSet)
+        reject(found: .unsetVariable(shownName), allowed: .definedVariable)
         return nil
     }
 

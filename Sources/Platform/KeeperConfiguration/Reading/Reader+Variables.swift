@@ -14,7 +14,7 @@ extension Reader {
     }
 
     /// Warns about every `WXKEEPER_…` variable that was never read.
-    func warnOfUnknownVariables() {
+    func warnAboutUnknownVariables() {
         let known = knownVariables.sorted() + Self.otherVariables
         let ours = environment.keys.filter { $0.hasPrefix("WXKEEPER_") && !isFromKubernetes($0) }
 

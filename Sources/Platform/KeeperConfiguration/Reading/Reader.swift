@@ -31,7 +31,7 @@ final class Reader {
     var errors: [Problem] = []
     var warnings: [Problem] = []
     /// Whether the file is world-readable and no warning has been issued for that yet.
-    var owesPublicFileWarning = false
+    var needsPublicFileWarning = false
     /// The keys that were read in each kind of section, such as `apps[]`, in the order in which errors suggest them.
     var knownKeys: [String: [String]] = [:]
     /// The variables that were read, whether or not they are set.
@@ -58,7 +58,7 @@ final class Reader {
         let file = try Self.load(path)
         let folder = Folder.parent(of: path)
         self.init(file.bytes, file: path, folder: folder, environment: environment)
-        owesPublicFileWarning = file.isPublic
+        needsPublicFileWarning = file.isPublic
     }
 
     private static func load(_ path: String) throws(ConfigurationError) -> SmallFile {

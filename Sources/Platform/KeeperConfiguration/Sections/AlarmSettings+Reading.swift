@@ -11,8 +11,8 @@ extension AlarmSettings {
 
         let webhook = Self.webhook(section.key("webhook").required)
         format = section.key("format").choice(of: Format.allCases) ?? .json
-        let usualLanguage: Language = format == .json ? .english : .chinese
-        language = section.key("language").choice(of: Language.allCases) ?? usualLanguage
+        let defaultLanguage: Language = format == .json ? .english : .chinese
+        language = section.key("language").choice(of: Language.allCases) ?? defaultLanguage
         secret = section.key("secret").secret(minLength: 1)
         page = section.key("page").baseURL(.pageURL) { $0.text.utf8.count <= Self.maxPageBytes }
 

@@ -71,7 +71,7 @@ extension App {
         baseURL = section.key("base-url").onlyInFile.wechatURL()?.text
         tickets = Self.tickets(in: section.key("tickets"), isWeCom: isWeCom)
         jsDomains = section.key("js-domains").list(mayBeEmpty: false).compactMap(Self.jsDomain)
-        takesSecretAsKey = section.key("drop-in").word(of: ["appsecret"]) != nil
+        acceptsSecretAsKey = section.key("drop-in").word(of: ["appsecret"]) != nil
         mirrors = MirrorKey.all(in: section.key("publish"), of: id, isWeCom: isWeCom, hasRedis: hasRedis)
         callback = CallbackSettings(section.key("callback"), of: self)
     }

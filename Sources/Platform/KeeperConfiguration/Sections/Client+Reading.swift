@@ -42,7 +42,7 @@ extension Client {
         permissions = Self.permissions(section.key("can"))
         let isAdmin = permissions.contains(.admin)
         if isAdmin, id == Self.defaultID {
-            section.key("can").reject(found: .adminForDefault, allowed: .adminOfItsOwn)
+            section.key("can").reject(found: .adminForDefault, allowed: .separateAdminClient)
         }
         apps = Self.apps(section.key("apps").required(if: !isAdmin), isKnown: isKnown)
         calls = section.key("calls").list(mayBeEmpty: false).compactMap(Self.pathPrefix)

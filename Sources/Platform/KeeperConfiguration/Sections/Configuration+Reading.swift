@@ -28,15 +28,15 @@ extension Configuration {
         schedule = Schedule(lease: root.key("cluster").key("lease"), wechat: root.key("wechat"))
         apps = App.all(in: root.key("apps"), hasRedis: cluster != nil)
         clients = Client.all(in: root.key("clients"), knownApps: Set(apps.map(\.id)))
-        let canGetApps = clients.contains { $0.can(.admin) }
-        if apps.isEmpty, !root.key("apps").isGiven, !canGetApps {
+        let hasAdmin = clients.contains { $0.can(.admin) }
+        if apps.isEmpty, !root.key("apps").isGiven, !hasAdmin {
             root.key("apps").reject(allowed: .listOfApps)
         }
         alarms = AlarmSettings(root.key("alarms"))
 
         // This must come last, after every known key and variable has been read.
         root.rejectUnknownKeys()
-        reader.warnOfUnknownVariables()
+        reader.warnAboutUnknownVariables()
 
         try reader.finish()
         warnings = reader.warnings

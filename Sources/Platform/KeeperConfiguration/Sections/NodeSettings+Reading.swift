@@ -32,7 +32,7 @@ extension NodeSettings {
             section.key("public-tls").forbid(without: "node.public")
         }
         if publicAddress?.port == listen.port {
-            section.key("public").reject(found: .duplicate(of: "node.listen"), allowed: .portOfItsOwn)
+            section.key("public").reject(found: .duplicate(of: "node.listen"), allowed: .separatePort)
         }
 
         let acceptsPlaintext = section.key("plaintext", or: "WXKEEPER_PLAINTEXT").flag() ?? false

@@ -14,7 +14,7 @@ extension Subscriber {
             guard subscriber.replies != .never else { continue }
 
             if let replyingKeyPath {
-                section.key("replies").reject(found: .duplicate(of: replyingKeyPath), allowed: .oneThatReplies)
+                section.key("replies").reject(found: .duplicate(of: replyingKeyPath), allowed: .singleReplier)
             }
             replyingKeyPath = section.key("replies").keyPath
         }

@@ -38,7 +38,7 @@ package struct App: Equatable, Sendable {
     /// An empty list allows any host.
     package var jsDomains: [String] = []
     /// Whether the drop-in paths accept the AppSecret as well as client keys.
-    package var takesSecretAsKey = false
+    package var acceptsSecretAsKey = false
     /// Nil if we do not receive WeChat's callbacks for this app.
     package var callback: CallbackSettings?
 
@@ -79,14 +79,14 @@ extension App {
     package func settings(withSecrets: Bool) -> JSONValue {
         var settings: [String: JSONValue] = [:]
         settings["appid"] = .text(id.rawValue)
-        settings["name"] = nameBesidesID.map(JSONValue.text)
+        settings["name"] = customName.map(JSONValue.text)
         settings["kind"] = .text(kind.rawValue)
         settings["api"] = kind == .wecom ? nil : .text(tokenType.name)
         settings["corpid"] = corporation.map(JSONValue.text)
         settings["base-url"] = baseURL.map(JSONValue.text)
         settings["tickets"] = .list(tickets.map { .text($0.rawValue) })
         settings["js-domains"] = JSONValue(nonEmpty: jsDomains)
-        settings["drop-in"] = takesSecretAsKey ? .text("appsecret") : nil
+        settings["drop-in"] = acceptsSecretAsKey ? .text("appsecret") : nil
         settings["publish"] = MirrorKey.settings(of: self)
         settings["callback"] = callback?.settings(withSecrets: withSecrets)
         if withSecrets {

@@ -22,7 +22,7 @@ import CLibYAML
 
     private static let maxDepth = 16
     private static let maxEvents = 2_000_000
-    private static let spellingsOfNull = ["", "~", "null", "Null", "NULL"]
+    private static let nullLiterals = ["", "~", "null", "Null", "NULL"]
 
     // SAFETY: libyaml keeps pointers to its parser and its input, so both are allocated at stable addresses. They live
     // from `init` to `deinit`, and no pointer into them leaves this class.
@@ -71,7 +71,7 @@ import CLibYAML
         let startLine = line
         switch event {
         case .scalar(let text, let isPlain):
-            let isNull = isPlain && Self.spellingsOfNull.contains(text)
+            let isNull = isPlain && Self.nullLiterals.contains(text)
             return YAML(content: isNull ? .null : .text(text), line: startLine)
         case .listStart:
             return YAML(content: .list(try items(depth: depth + 1)), line: startLine)

@@ -112,10 +112,10 @@ package final class NodeDatabase: Sendable {
                 // The open file can still be drained.
             }
             let connection = try self.connection()
-            if kind != .removal, (try? self.requireRoom()) == nil {
+            if kind != .removal, (try? self.requireFreeSpace()) == nil {
                 // Recently deleted data frees disk space only after a checkpoint.
                 try connection.inDatabase { _ = try $0.checkpoint(.truncate) }
-                try self.requireRoom()
+                try self.requireFreeSpace()
             }
             let level = kind == .durableAddition ? "FULL" : "NORMAL"
             try connection.inDatabase { try $0.execute(sql: "PRAGMA synchronous = \(level)") }
@@ -186,14 +186,14 @@ package final class NodeDatabase: Sendable {
     ///
     /// Its auxiliary files inherit the mode of this one.
     private func createEmptyFile(at path: String) throws(StoreError) {
-        try requireRoom()
+        try requireFreeSpace()
         // SAFETY: C reads the path only during the call.
         let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw .file(path) }
         Glibc.close(descriptor)
     }
 
-    private func requireRoom() throws(StoreError) {
+    private func requireFreeSpace() throws(StoreError) {
         var disk = statvfs()
         // SAFETY: `statvfs` reads the path and fills the struct, and keeps no pointer to either.
         guard unsafe statvfs(folder, &disk) == 0 else { throw .file(folder) }

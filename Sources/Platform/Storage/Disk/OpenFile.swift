@@ -52,18 +52,18 @@ package struct OpenFile: ~Copyable {
     /// Replaces a file atomically through a temporary file, so that a crash leaves either the old or the new contents.
     package static func replace(_ name: String, in folder: String, with bytes: Data) throws(StoreError) {
         let path = "\(folder)/\(name)"
-        let draftPath = path + ".new"
+        let temporaryPath = path + ".new"
 
         // Remove any temporary file left by a crash, and do not leave one behind if this fails.
         // SAFETY: C reads the paths only during these calls.
-        unsafe unlink(draftPath)
-        defer { unsafe unlink(draftPath) }
+        unsafe unlink(temporaryPath)
+        defer { unsafe unlink(temporaryPath) }
 
-        let draft = try OpenFile(draftPath, flags: O_WRONLY | O_CREAT | O_EXCL)
-        guard draft.writeAll(bytes), draft.sync() else { throw .file(path) }
+        let temporary = try OpenFile(temporaryPath, flags: O_WRONLY | O_CREAT | O_EXCL)
+        guard temporary.writeAll(bytes), temporary.sync() else { throw .file(path) }
 
         // SAFETY: C reads the paths only during the call.
-        guard unsafe rename(draftPath, path) == 0 else { throw .file(path) }
+        guard unsafe rename(temporaryPath, path) == 0 else { throw .file(path) }
 
         // The rename survives a power failure only after the folder is synced. Some file systems do not support that.
         _ = try? OpenFile(folder, flags: O_RDONLY).sync()

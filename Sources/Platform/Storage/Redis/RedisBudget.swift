@@ -59,14 +59,14 @@ package struct RedisBudgetPolicy {
     }
 
     /// Begins a suspension, or extends the current one.
-    mutating func noteOutOfMemory(at now: ContinuousClock.Instant) {
+    mutating func recordOutOfMemory(at now: ContinuousClock.Instant) {
         if !isSuspended(at: now) {
             reducedBytes = max(min(totalBytes / 2, Self.bytesAfterSuspension), Self.minReducedBytes)
         }
         suspendedUntil = now + Self.suspension
     }
 
-    mutating func note(_ memory: Memory) {
+    mutating func record(_ memory: Memory) {
         let isLimitRemoved = maxMemory != nil && memory.limit == nil
         let isHalfEmpty = memory.limit.map { memory.used <= $0 / 2 } ?? false
         if isLimitRemoved || isHalfEmpty {
@@ -102,11 +102,11 @@ package final class CurrentRedisBudget: Sendable {
     /// An `OOM` error on any of the session's connections suspends them at once.
     package var value: RedisBudget { policy.withLock { $0.budget(at: .now) } }
 
-    func noteOutOfMemory() {
-        policy.withLock { $0.noteOutOfMemory(at: .now) }
+    func recordOutOfMemory() {
+        policy.withLock { $0.recordOutOfMemory(at: .now) }
     }
 
-    package func note(_ memory: RedisBudgetPolicy.Memory) {
-        policy.withLock { $0.note(memory) }
+    package func record(_ memory: RedisBudgetPolicy.Memory) {
+        policy.withLock { $0.record(memory) }
     }
 }

@@ -20,7 +20,7 @@ package final class RedisSession: Sendable {
     ) {
         let budget = CurrentRedisBudget(configuredBytes: budgetBytes)
         // The probe's key is never written. See `RedisMaster.init`.
-        master = RedisMaster(route: route, probeKey: keyPrefix + "probe", lookup: lookup) { budget.noteOutOfMemory() }
+        master = RedisMaster(route: route, probeKey: keyPrefix + "probe", lookup: lookup) { budget.recordOutOfMemory() }
         self.keyPrefix = keyPrefix
         self.budget = budget
     }

@@ -58,7 +58,7 @@ extension StoreRejection {
     init(redisError text: String, script: LuaScript?) {
         let error = text.printable(limit: Self.maxErrorBytes)
         let reason = Self.reason(for: error)
-        let command = Self.isAboutACommand(error, reason: reason) ? script?.commands.blamed(in: error) : nil
+        let command = Self.isCommandSpecific(error, reason: reason) ? script?.commands.blamed(in: error) : nil
         self = .redis(reason, command: command)
     }
 
@@ -74,7 +74,7 @@ extension StoreRejection {
     }
 
     /// Whether it would help an operator to know which command has failed.
-    private static func isAboutACommand(_ error: String, reason: RedisReason) -> Bool {
+    private static func isCommandSpecific(_ error: String, reason: RedisReason) -> Bool {
         switch reason {
         case .commandUnavailable, .unknownError:
             return true

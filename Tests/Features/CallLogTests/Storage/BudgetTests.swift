@@ -19,8 +19,8 @@ extension StoreTests {
 
         @Test func `a suspension lasts until ten minutes after the last error`() {
             var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
-            policy.noteOutOfMemory(at: start)
-            policy.noteOutOfMemory(at: start + .seconds(100))
+            policy.recordOutOfMemory(at: start)
+            policy.recordOutOfMemory(at: start + .seconds(100))
 
             #expect(policy.budget(at: start + .seconds(699)) == RedisBudget(totalBytes: 0, isSuspended: true))
             #expect(policy.budget(at: start + .seconds(700)) == RedisBudget(totalBytes: 1 << 20))
@@ -30,7 +30,7 @@ extension StoreTests {
         func `each further suspension halves the budget, down to a floor`(count: Int, expectedKB: Int) {
             var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
             for index in 0..<count {
-                policy.noteOutOfMemory(at: start + .seconds(1000) * index)
+                policy.recordOutOfMemory(at: start + .seconds(1000) * index)
             }
 
             #expect(policy.budget(at: start + .seconds(1000) * count) == RedisBudget(totalBytes: expectedKB << 10))
@@ -39,10 +39,10 @@ extension StoreTests {
         @Test(arguments: [(60, 64, 1), (32, 64, 16), (60, 1024, 32), (60, nil, 32)] as [(Int, Int?, Int)])
         func `the budget is restored when Redis has free memory`(usedMB: Int, limitMB: Int?, expectedMB: Int) {
             var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
-            policy.note(RedisBudgetPolicy.Memory(used: 64 << 20, limit: 64 << 20))
-            policy.noteOutOfMemory(at: start)
+            policy.record(RedisBudgetPolicy.Memory(used: 64 << 20, limit: 64 << 20))
+            policy.recordOutOfMemory(at: start)
 
-            policy.note(RedisBudgetPolicy.Memory(used: usedMB << 20, limit: limitMB.map { $0 << 20 }))
+            policy.record(RedisBudgetPolicy.Memory(used: usedMB << 20, limit: limitMB.map { $0 << 20 }))
 
             #expect(policy.budget(at: start + .seconds(600)) == RedisBudget(totalBytes: expectedMB << 20))
         }

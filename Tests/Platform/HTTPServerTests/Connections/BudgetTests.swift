@@ -15,7 +15,7 @@ import Testing
     func `all features at their caps leave descriptors for renewals and the stores`(descriptors: Int) {
         for budget in budgets(for: descriptors) {
             let ports = [ConnectionLimits(budget), ConnectionLimits(budget).forPublicPort]
-            let accepted = ports.map { $0.count + ServerPort.connectionSlack + $0.acceptsPerTurn }.reduce(0, +)
+            let accepted = ports.map { $0.count + ServerPort.connectionSlack + $0.acceptsPerTick }.reduce(0, +)
             let requests = budget.calls.total + budget.keylessCalls.total + budget.deliveries
             let spoolFiles = budget.calls.total
 

@@ -113,7 +113,7 @@ import Testing
 
     @Test(arguments: [(65_536, 128), (1024, 26), (16, 1)])
     func `an accept batch is a sixteenth of the limit, and at most 128`(descriptors: Int, accepted: Int) {
-        #expect(ConnectionLimits(ResourceBudget(descriptors: descriptors)).acceptsPerTurn == accepted)
+        #expect(ConnectionLimits(ResourceBudget(descriptors: descriptors)).acceptsPerTick == accepted)
     }
 
     @Test(arguments: [["X-Long: " + String(repeating: "x", count: 4000)], (0..<90).map { "X-\($0): x" }])

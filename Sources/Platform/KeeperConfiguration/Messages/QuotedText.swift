@@ -2,7 +2,7 @@ import Basics
 package import Localization
 
 /// Text from a configuration, in a form that is safe to quote in a message.
-package enum Quotation: Localizable {
+package enum QuotedText: Localizable {
     case shown(String)
     /// The text may be a secret, so only its length in characters is shown.
     case hidden(length: Int)
