@@ -109,6 +109,16 @@ import WeChatSimulator
         }
     }
 
+    @Test func joinNamesAFileThatItCannotRead() async throws {
+        try await withFirstNode { machine in
+            try await machine.run("rm a/secrets/shop && mkdir a/secrets/shop").checked()
+
+            let result = try await machine.run("wxkeeper init c --join a --id c --listen 10.0.0.13:2130")
+
+            #expect(result.errors.contains("a/secrets/shop: cannot read the file"))
+        }
+    }
+
     /// Joins node `b` to node `a`, which has a handwritten configuration and unused keys in its folder.
     private func withFirstNode(_ body: (Machine) async throws -> Void) async throws {
         try await Machine.with { machine in

@@ -24,9 +24,18 @@ struct JoiningNodeSetup {
         var files = [NodeFolder.configurationName: document.text]
         // Files outside the folder are left to the operator. Reading the new configuration reports any that is missing.
         for name in document.namedFiles(environment: environment).compactMap(target.relativePath) {
-            files[name] = try? SmallFile(path: "\(source.path)/\(name)", limit: Self.maxFileBytes).text
+            files[name] = try readIfPresent("\(source.path)/\(name)")
         }
         return files
+    }
+
+    private func readIfPresent(_ path: String) throws(CommandError) -> String? {
+        guard FileManager.default.fileExists(atPath: path) else { return nil }
+        do {
+            return try SmallFile(path: path, limit: Self.maxFileBytes).text
+        } catch {
+            throw CommandError(.configuration, CommandPhrase.cannotReadSecret(source: path, reason: error.description))
+        }
     }
 
     private func replaceIdentity(in document: inout ConfigurationDocument) throws {
