@@ -63,8 +63,8 @@ struct ManifestTests {
     }
 
     @Test func `the product does not depend on the lab`() {
-        for target in targets where !target.isLaboratory && !target.isTest {
-            expectNoDependency(of: target, on: targets.filter(\.isLaboratory))
+        for target in targets where !target.isLab && !target.isTest {
+            expectNoDependency(of: target, on: targets.filter(\.isLab))
         }
     }
 

@@ -16,7 +16,7 @@ struct Target {
     var isFeature: Bool { folder.hasPrefix("Sources/Features/") }
     var isPlatform: Bool { folder.hasPrefix("Sources/Platform/") }
     var isCluster: Bool { folder.hasPrefix("Sources/Cluster/") }
-    var isLaboratory: Bool { folder.hasPrefix("Sources/Lab/") }
+    var isLab: Bool { folder.hasPrefix("Sources/Lab/") }
     var isTest: Bool { folder.hasPrefix("Tests/") }
 
     /// All targets but plugins, in the order of the manifest.
@@ -62,8 +62,8 @@ struct Target {
     func imports() throws -> Set<String> {
         let attributes = #"(?:@\w+(?:\(\w+\))? )*"#
         let accessLevel = #"(?:\w+ )?"#
-        let kindOfDeclaration = #"(?:(?:struct|class|enum|protocol|typealias|func|let|var) )?"#
-        let statement = #"^\#(attributes)\#(accessLevel)import \#(kindOfDeclaration)(\w+)"#
+        let declarationKind = #"(?:(?:struct|class|enum|protocol|typealias|func|let|var) )?"#
+        let statement = #"^\#(attributes)\#(accessLevel)import \#(declarationKind)(\w+)"#
 
         // A multi-line string may hold a program in another language, with imports of its own.
         let multiLineString = #"(?s)""".*?""""#

@@ -7,7 +7,7 @@ import Testing
 
 /// The configuration differs between nodes, or changes on one of them.
 struct DifferenceTests {
-    private static let changesOfAccount: [@Sendable (inout App) -> Void] = [
+    private static let accountChanges: [@Sendable (inout App) -> Void] = [
         { $0.corporation = "another" },
         { $0.secret = Secret("another application's") },
         { $0.baseURL = "https://wecom.example" },
@@ -89,7 +89,7 @@ struct DifferenceTests {
         #expect(cluster.time { cluster.serves(.stable) } < 10)
     }
 
-    @Test(arguments: changesOfAccount)
+    @Test(arguments: accountChanges)
     func `the old token and ticket are not served after the account changes`(change: @Sendable (inout App) -> Void) {
         let ticket = CredentialSpec.wecom.withTicket(.jsapi)
         let cluster = SimulatedCluster([.wecom, ticket])
@@ -141,8 +141,8 @@ extension SimulatedCluster {
         let kind = Difference.Kind.unequal(.app(CredentialID.stable.app), .secret)
         for node in running {
             let others = running.filter { $0.hasWrongSecret != node.hasWrongSecret }
-            let theirSecret = Fingerprint(node.hasWrongSecret ? newSecret : "old")
-            let differences = others.map { Difference($0.name, kind, theirHash: theirSecret) }
+            let peerSecret = Fingerprint(node.hasWrongSecret ? newSecret : "old")
+            let differences = others.map { Difference($0.name, kind, theirHash: peerSecret) }
             node.handle(.compared(Comparison(differences, on: node.name)))
         }
     }

@@ -228,7 +228,7 @@ struct OutageTests {
     @Test func `rotations are suspended, and an alarm says when classic tokens expire`() throws {
         let cluster = SimulatedCluster([.classic, .stable])
         let leader = cluster.startOutage()
-        #expect(cluster.ask(.forced, .stable) == .noLeader)
+        #expect(cluster.refresh(.forced, .stable) == .noLeader)
         #expect(cluster.reportOwnToken(.classic, at: cluster.node(otherThan: leader)) == .noLeader)
         #expect(cluster.world.leader == nil)
 
@@ -252,7 +252,7 @@ struct OutageTests {
         let cluster = SimulatedCluster([.classic, .stable])
         let node = cluster.follower
         node.cutOffUntil = .infinity
-        #expect(cluster.ask(.forced, at: cluster.leader) == .refreshed)
+        #expect(cluster.refresh(.forced, at: cluster.leader) == .refreshed)
 
         cluster.runUntil { !node.serves(.classic) }
         #expect(cluster.time { node.health.reasonsNotReady == [.outOfSync] } < 11)
@@ -295,7 +295,7 @@ extension SimulatedCluster {
     fileprivate func node(otherThan other: SimulatedNode) -> SimulatedNode { running.first { $0 !== other } ?? other }
 
     /// Reports the token that `node` is serving back to that node.
-    fileprivate func reportOwnToken(_ id: CredentialID, at node: SimulatedNode) -> Gist? {
-        ask(.report(node.token(id)), id, at: node)
+    fileprivate func reportOwnToken(_ id: CredentialID, at node: SimulatedNode) -> ResponseKind? {
+        refresh(.report(node.token(id)), id, at: node)
     }
 }

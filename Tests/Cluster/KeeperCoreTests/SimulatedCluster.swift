@@ -107,24 +107,28 @@ final class SimulatedCluster {
     // MARK: Sending requests
 
     /// Sends a refresh request to a node (a follower by default) and returns its response, or nil on timeout.
-    func ask(_ reason: RefreshRequest.Reason, _ id: CredentialID = .classic, at node: SimulatedNode? = nil) -> Gist? {
-        var gist: Gist?
-        let asked = node ?? follower
-        asked.ask(RefreshRequest(credentialID: id, reason: reason)) { gist = Gist($0) }
-        _ = time { gist != nil }
+    func refresh(
+        _ reason: RefreshRequest.Reason,
+        _ id: CredentialID = .classic,
+        at node: SimulatedNode? = nil
+    ) -> ResponseKind? {
+        var kind: ResponseKind?
+        let recipient = node ?? follower
+        recipient.ask(RefreshRequest(credentialID: id, reason: reason)) { kind = ResponseKind($0) }
+        _ = time { kind != nil }
         // The other nodes need a moment to read the result.
         world.run(for: 0.05)
-        return gist
+        return kind
     }
 
     /// Reports the token that the leader serves.
-    func reportCurrentToken(_ id: CredentialID = .classic, at node: SimulatedNode? = nil) -> Gist? {
-        ask(.report(token(id)), id, at: node)
+    func reportCurrentToken(_ id: CredentialID = .classic, at node: SimulatedNode? = nil) -> ResponseKind? {
+        refresh(.report(token(id)), id, at: node)
     }
 }
 
 /// A `RefreshResponse` without its credential and its times.
-enum Gist: Equatable {
+enum ResponseKind: Equatable {
     case refreshed
     case stillValid
     /// The token that the node already had.

@@ -83,7 +83,7 @@ struct SnapshotTests {
         let cluster = SimulatedCluster()
         let node = cluster.follower
         let old = cluster.token()
-        #expect(cluster.ask(.forced) == .refreshed)
+        #expect(cluster.refresh(.forced) == .refreshed)
 
         cluster.run(for: 290)
         #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == CredentialID.classic.app)
@@ -96,7 +96,7 @@ struct SnapshotTests {
         let cluster = SimulatedCluster([.stable])
         let node = cluster.follower
         let old = cluster.token(.stable)
-        #expect(cluster.ask(.forced, .stable) == .refreshed)
+        #expect(cluster.refresh(.forced, .stable) == .refreshed)
         cluster.run(for: 400)
 
         cluster.world.redis.master.records[.stable]?.isInDoubt = true

@@ -25,7 +25,7 @@ struct StoreTests {
         let cluster = SimulatedCluster(schedules: [Schedule(watch: .zero)])
         let node = cluster.leader
         let backup = cluster.world.redis.master
-        #expect(cluster.ask(.forced) == .refreshed)
+        #expect(cluster.refresh(.forced) == .refreshed)
         cluster.run(for: 400)
 
         node.kill()
@@ -53,7 +53,7 @@ struct StoreTests {
         let cluster = SimulatedCluster()
         cluster.world.redis.replicaLag = 1
 
-        #expect(cluster.ask(.forced) == .timedOut)
+        #expect(cluster.refresh(.forced) == .timedOut)
         #expect(cluster.calls.isEmpty)
         #expect(cluster.alarms == [.failing])
     }
@@ -63,7 +63,7 @@ struct StoreTests {
         cluster.world.redis.oldMaster = cluster.world.redis.master
         cluster.world.redis.oldMastersClients = cluster.running.map(\.name)
 
-        #expect(cluster.ask(.forced) == .unreachable)
+        #expect(cluster.refresh(.forced) == .unreachable)
         #expect(cluster.calls.isEmpty)
         #expect(cluster.alarms == [.failing])
     }
@@ -97,7 +97,7 @@ struct StoreTests {
 
         cluster.world.weChat.revoke(.classic)
         #expect(cluster.reportCurrentToken() == .refreshed)
-        #expect(cluster.ask(.forced) == .refreshed)
+        #expect(cluster.refresh(.forced) == .refreshed)
     }
 
     @Test func `rolling back the record during a call does not lose the new token`() {

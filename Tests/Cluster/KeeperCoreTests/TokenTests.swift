@@ -45,7 +45,7 @@ struct TokenTests {
         cluster.run(for: 0.015)
         #expect(cluster.calls.count == 64)
 
-        #expect(cluster.ask(.report(Fingerprint("old")), specs[999].id) == .refreshed)
+        #expect(cluster.refresh(.report(Fingerprint("old")), specs[999].id) == .refreshed)
         #expect(cluster.calls.count < 500)
         #expect(!cluster.follower.health.isReady)
 
@@ -61,18 +61,18 @@ struct TokenTests {
         let dead = cluster.token(spec.id)
         cluster.world.weChat.revoke(spec.id)
 
-        var responses: [Gist] = []
+        var responses: [ResponseKind] = []
         let report = RefreshRequest(credentialID: spec.id, reason: .report(dead))
         for number in 0..<300 {
-            cluster.world.nodes[number % 3].ask(report) { responses.append(Gist($0)) }
+            cluster.world.nodes[number % 3].ask(report) { responses.append(ResponseKind($0)) }
         }
         cluster.run(for: 1)
         #expect(responses == Array(repeating: .refreshed, count: 300))
         #expect(cluster.serves(spec.id))
 
-        #expect(cluster.ask(.report(Fingerprint("unknown")), spec.id) == .current)
+        #expect(cluster.refresh(.report(Fingerprint("unknown")), spec.id) == .current)
         cluster.follower.cutOffUntil = .infinity
-        #expect(cluster.ask(.report(dead), spec.id) == .current, "a follower knows the earlier tokens itself")
+        #expect(cluster.refresh(.report(dead), spec.id) == .current, "a follower knows the earlier tokens itself")
         #expect(cluster.probes == 1)
         #expect(cluster.calls.count == 1)
     }
@@ -91,10 +91,10 @@ struct TokenTests {
         let cluster = SimulatedCluster()
         cluster.leader.frozenUntil = cluster.world.now + 60
 
-        var responses: [Gist] = []
+        var responses: [ResponseKind] = []
         let report = RefreshRequest(credentialID: .classic, reason: .report(cluster.token()))
         for node in cluster.running {
-            node.ask(report) { responses.append(Gist($0)) }
+            node.ask(report) { responses.append(ResponseKind($0)) }
         }
         cluster.run(for: 4.5)
         #expect(responses == [.stillValid, .stillValid])
@@ -158,11 +158,11 @@ struct TokenTests {
     @Test func `a forced refresh skips the backoff but is rate limited`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.rejection = Rejection(errcode: 89503, .slowly)
-        #expect(cluster.ask(.forced) == .rejected(errcode: 89503))
+        #expect(cluster.refresh(.forced) == .rejected(errcode: 89503))
 
         cluster.world.weChat.rejection = nil
-        #expect(cluster.ask(.forced) == .refreshed)
-        #expect(cluster.ask(.forced) == .tooSoon)
+        #expect(cluster.refresh(.forced) == .refreshed)
+        #expect(cluster.refresh(.forced) == .tooSoon)
         #expect(cluster.calls.count == 2)
     }
 
@@ -170,7 +170,7 @@ struct TokenTests {
         let cluster = SimulatedCluster([.stable])
         cluster.run(for: 6000)
         cluster.world.weChat.rejection = Rejection(errcode: 45009, .pause(for: .seconds(3600)))
-        #expect(cluster.ask(.forced, .stable) == .rejected(errcode: 45009))
+        #expect(cluster.refresh(.forced, .stable) == .rejected(errcode: 45009))
 
         let nextAttempt = try #require(cluster.leader.unhealthy.first?.nextAttempt)
         #expect(nextAttempt <= .seconds(60))
@@ -185,7 +185,7 @@ struct TokenTests {
     @Test func `lost responses do not exhaust the quota`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.isMute = true
-        #expect(cluster.ask(.forced) == .unreachable)
+        #expect(cluster.refresh(.forced) == .unreachable)
 
         cluster.run(for: 3 * 3600)
         let rotationsPerDay = cluster.rotations.count * 8

@@ -69,7 +69,7 @@ import WeChatSimulator
             for node in nodes {
                 for id in [shopToken, shopTicket] {
                     try await eventually("the reason and the next attempt") {
-                        explainsWrongSecret(node.service.read(id))
+                        reportsWrongSecret(node.service.read(id))
                     }
                 }
             }
@@ -106,7 +106,7 @@ import WeChatSimulator
             let node = try await cluster.start(apps: [app], callTimeout: .seconds(2), isStoreDown: true)
 
             node.store.update { store in
-                store.onAnnouncement = { [movedApp] in await node.reload(apps: [movedApp]) }
+                store.onBegin = { [movedApp] in await node.reload(apps: [movedApp]) }
                 store.isDown = false
             }
 
@@ -194,7 +194,7 @@ import WeChatSimulator
             try await node.waitForCredential()
 
             // Run on the loop's thread, so that the interleaving does not depend on the machine's load.
-            let hintsTaken = await withTaskExecutorPreference(node.service.thread) { @concurrent in
+            let consumedHintCount = await withTaskExecutorPreference(node.service.thread) { @concurrent in
                 for _ in 0..<1000 {
                     publisher.yield()
                 }
@@ -205,12 +205,12 @@ import WeChatSimulator
                 return freeSlots
             }
 
-            #expect((1..<100).contains(hintsTaken))
+            #expect((1..<100).contains(consumedHintCount))
         }
     }
 
     /// Whether a read names WeChat's errcode for a wrong AppSecret, and a next attempt in about an hour.
-    private func explainsWrongSecret(_ reading: TokenReading) -> Bool {
+    private func reportsWrongSecret(_ reading: TokenReading) -> Bool {
         guard case .missing(.fetchFailed(let failure), let retryAfter) = reading else { return false }
         return failure.errcode == 40125 && (3400...3600).contains(retryAfter.wholeSeconds)
     }

@@ -63,10 +63,10 @@ import WeChatSimulator
             let leader = try await cluster.start("a")
             try await leader.waitForCredential()
             let differing = try await cluster.start("b", apps: [makeApp(blog)])
-            let vanishing = try await cluster.start("c")
-            try await vanishing.waitForCredential()
+            let stopped = try await cluster.start("c")
+            try await stopped.waitForCredential()
 
-            await vanishing.stop()
+            await stopped.stop()
 
             try await eventually("the missing node is logged") { leader.logCount("code=node-missing") > 0 }
             try await eventually("the difference is logged") { differing.logCount("code=nodes-differ") > 0 }

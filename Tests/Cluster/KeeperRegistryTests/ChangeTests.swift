@@ -7,37 +7,37 @@ import Testing
 @testable import KeeperRegistry
 
 @Suite struct ChangeTests {
-    private var bench: Bench
+    private var fixture: TestRegistry
 
     init() throws {
-        bench = try Bench()
+        fixture = try TestRegistry()
     }
 
     // MARK: Settings
 
     @Test mutating func `a patch keeps omitted settings, and null resets a setting`() throws {
-        let key = try bench.makeKey(
+        let key = try fixture.makeKey(
             .putClient("shop", #"{"apps":["wxfile"],"from":["10.0.0.0/8"],"limits":{"reads":"5/s"}}"#)
         )
 
-        let change = try bench.make(.putClient("shop", #"{"from":null,"limits":{"calls":"7/s"}}"#))
+        let change = try fixture.make(.putClient("shop", #"{"from":null,"limits":{"calls":"7/s"}}"#))
 
-        let client = try #require(bench.directory.client(id: "shop"))
+        let client = try #require(fixture.directory.client(id: "shop"))
         #expect(client.apps == [AppID("wxfile")])
         #expect(client.networks.isEmpty)
         #expect(client.limits.reads == 5 && client.limits.calls == 7)
-        #expect(change.key == nil && bench.works(key))
+        #expect(change.key == nil && fixture.accepts(key))
         #expect(change.summary == .editedClient("shop", keys: ["from", "limits"]))
     }
 
     @Test mutating func `an invalid change reports all its errors and changes nothing`() throws {
         let json = #"{"apps":["wxnone"],"can":["read","reed"],"form":[],"id":"other","key":"my-very-own-key-0123"}"#
 
-        let errors = bench.errors(in: try .putClient("shop", json))
+        let errors = fixture.errors(in: try .putClient("shop", json))
 
         #expect(Set(errors.map(\.keyPath)) == ["apps[0]", "can[1]", "form", "id", "key"])
         #expect(!"\(errors)".contains("my-very-own"))
-        #expect(bench.registry.entries.isEmpty)
+        #expect(fixture.registry.entries.isEmpty)
     }
 
     @Test(arguments: [
@@ -50,121 +50,123 @@ import Testing
         (#"{"secret":"\#(appSecret)","kind":"\#(hostileMarks)"}"#, "kind"),
     ])
     mutating func `an app cannot refer to resources that it does not own`(json: String, key: String) throws {
-        let errors = bench.errors(in: try .putApp("wxnew", json))
+        let errors = fixture.errors(in: try .putApp("wxnew", json))
 
         #expect(errors.first?.keyPath == key)
     }
 
     @Test mutating func `a misspelled key cannot be reset`() throws {
-        try bench.make(.putClient("shop"))
+        try fixture.make(.putClient("shop"))
 
-        let errors = bench.errors(in: try .putClient("shop", #"{"form":null,"limits":{"cals":null,"reads":null}}"#))
+        let errors = fixture.errors(in: try .putClient("shop", #"{"form":null,"limits":{"cals":null,"reads":null}}"#))
 
         #expect(Set(errors.map(\.keyPath)) == ["form", "limits.cals"])
     }
 
     @Test(arguments: ["..", fileKey])
     mutating func `an id cannot be a key or a dot segment`(id: String) throws {
-        let errors = bench.errors(in: try .putClient(id))
+        let errors = fixture.errors(in: try .putClient(id))
 
         #expect(errors.map(\.keyPath) == ["id"])
         #expect(!"\(errors)".contains(fileKey))
     }
 
     @Test mutating func `variables are not expanded`() throws {
-        try bench.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","name":"${HOME}"}"#))
+        try fixture.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","name":"${HOME}"}"#))
 
-        #expect(bench.directory.app(id: "wxnew")?.name == "${HOME}")
+        #expect(fixture.directory.app(id: "wxnew")?.name == "${HOME}")
     }
 
     @Test mutating func `a client can be edited after one of its apps was removed`() throws {
-        try bench.make(.putApp("wxnew"))
-        try bench.make(.putClient("shop", #"{"apps":["wxnew"]}"#))
-        try bench.make(.removeApp("wxnew"))
+        try fixture.make(.putApp("wxnew"))
+        try fixture.make(.putClient("shop", #"{"apps":["wxnew"]}"#))
+        try fixture.make(.removeApp("wxnew"))
 
-        #expect(bench.outcome(of: try .putClient("shop", #"{"can":["call"]}"#)) == "accepted")
+        #expect(fixture.outcome(of: try .putClient("shop", #"{"can":["call"]}"#)) == "accepted")
     }
 
     @Test mutating func `the default client cannot have the admin permission`() throws {
-        #expect(bench.errors(in: try .putClient("default", #"{"can":["admin"]}"#)).map(\.keyPath) == ["can"])
+        #expect(fixture.errors(in: try .putClient("default", #"{"can":["admin"]}"#)).map(\.keyPath) == ["can"])
     }
 
     @Test mutating func `apps and clients defined in the file cannot be edited`() throws {
         for request in [
             try .putClient("filed"), .rotate("filed"), try .putApp("wxfile"), ChangeRequest.removeApp("wxfile"),
         ] {
-            #expect(bench.outcome(of: request) == "definedInFile")
+            #expect(fixture.outcome(of: request) == "definedInFile")
         }
     }
 
     @Test mutating func `a precondition is checked against the latest version`() throws {
-        #expect(bench.outcome(of: try .putClient("shop").requiring(.exists)) == "preconditionFailed")
-        let first = try bench.make(.putClient("shop").requiring(.isNew)).entries[0].header.version.description
+        #expect(fixture.outcome(of: try .putClient("shop").requiring(.exists)) == "preconditionFailed")
+        let first = try fixture.make(.putClient("shop").requiring(.isNew)).entries[0].header.version.description
 
-        #expect(bench.outcome(of: try .putClient("shop").requiring(.isNew)) == "preconditionFailed")
-        #expect(bench.outcome(of: try .putClient("shop").requiring(.hasVersion(oneOf: [first]))) == "accepted")
-        #expect(bench.outcome(of: .revoke("shop").requiring(.hasVersion(oneOf: [first]))) == "preconditionFailed")
+        #expect(fixture.outcome(of: try .putClient("shop").requiring(.isNew)) == "preconditionFailed")
+        #expect(fixture.outcome(of: try .putClient("shop").requiring(.hasVersion(oneOf: [first]))) == "accepted")
+        #expect(fixture.outcome(of: .revoke("shop").requiring(.hasVersion(oneOf: [first]))) == "preconditionFailed")
     }
 
     // MARK: Keys
 
     @Test mutating func `an old key works for its grace period, which a later rotation does not extend`() throws {
-        let first = try bench.makeKey(.putClient("shop"))
-        let second = try bench.makeKey(.rotate("shop", grace: .seconds(60)))
-        bench.now += 59
-        let third = try bench.makeKey(.rotate("shop", grace: .seconds(3600)))
-        #expect([first, second, third].map(bench.works) == [true, true, true])
+        let first = try fixture.makeKey(.putClient("shop"))
+        let second = try fixture.makeKey(.rotate("shop", grace: .seconds(60)))
+        fixture.now += 59
+        let third = try fixture.makeKey(.rotate("shop", grace: .seconds(3600)))
+        #expect([first, second, third].map(fixture.accepts) == [true, true, true])
 
-        bench.now += 1
+        fixture.now += 1
 
-        #expect([first, second, third].map(bench.works) == [false, true, true])
+        #expect([first, second, third].map(fixture.accepts) == [false, true, true])
     }
 
     @Test mutating func `a rotation without a grace period revokes all old keys, even at the key limit`() throws {
-        var keys = [try bench.makeKey(.putClient("shop"))]
+        var keys = [try fixture.makeKey(.putClient("shop"))]
         while keys.count < ChangePlanner.maxKeysPerClient {
-            keys.append(try bench.makeKey(.rotate("shop")))
+            keys.append(try fixture.makeKey(.rotate("shop")))
         }
-        #expect(bench.outcome(of: .rotate("shop")) == "tooManyKeys")
+        #expect(fixture.outcome(of: .rotate("shop")) == "tooManyKeys")
 
-        try bench.make(.rotate("shop", grace: .zero))
+        try fixture.make(.rotate("shop", grace: .zero))
         // A node whose clock is behind must agree.
-        bench.now -= 3600
+        fixture.now -= 3600
 
-        #expect(!keys.contains(where: bench.works))
+        #expect(!keys.contains(where: fixture.accepts))
     }
 
     @Test mutating func `a revoked key from the file stays revoked under another id, and a new key works`() throws {
-        try bench.make(.revoke("filed"))
-        #expect(!bench.works(fileKey))
+        try fixture.make(.revoke("filed"))
+        #expect(!fixture.accepts(fileKey))
 
         var file = try makeConfiguration(
-            moreClients: "{ id: renewed, key: { value: a-new-key-for-the-file }, apps: all }"
+            extraClients: "{ id: renewed, key: { value: a-new-key-for-the-file }, apps: all }"
         )
         file.clients[0].id = "renamed"
-        bench.registry.file = Directory(file)
+        fixture.registry.file = Directory(file)
 
-        #expect(!bench.works(fileKey))
-        #expect(bench.works("a-new-key-for-the-file"))
+        #expect(!fixture.accepts(fileKey))
+        #expect(fixture.accepts("a-new-key-for-the-file"))
     }
 
     @Test mutating func `locking out the last admin requires force`() throws {
-        #expect(bench.outcome(of: .revoke("root")) == "lastAdmin")
-        let key = try bench.makeKey(.putClient("deputy", #"{"can":["admin"]}"#))
-        #expect(bench.outcome(of: .revoke("root")) == "accepted")
+        #expect(fixture.outcome(of: .revoke("root")) == "lastAdmin")
+        let key = try fixture.makeKey(.putClient("deputy", #"{"can":["admin"]}"#))
+        #expect(fixture.outcome(of: .revoke("root")) == "accepted")
         let demotion = try settings(#"{"apps":"all","can":["observe"]}"#)
-        #expect(bench.outcome(of: ChangeRequest(.putClient("deputy", demotion), by: "deputy", key: key)) == "lastAdmin")
+        #expect(
+            fixture.outcome(of: ChangeRequest(.putClient("deputy", demotion), by: "deputy", key: key)) == "lastAdmin"
+        )
         var lockout = ChangeRequest(
             .putClient("deputy", try settings(#"{"from":["10.9.9.9"]}"#)),
             by: "deputy",
             key: key
         )
         lockout.authorAddress = IPAddress("10.0.0.1")
-        #expect(bench.outcome(of: lockout) == "lastAdmin")
+        #expect(fixture.outcome(of: lockout) == "lastAdmin")
 
         var forced = ChangeRequest(.revokeClient("deputy"), by: "deputy", key: key)
         forced.isForced = true
-        #expect(bench.outcome(of: forced) == "accepted")
+        #expect(fixture.outcome(of: forced) == "accepted")
     }
 
     @Test(arguments: [
@@ -172,29 +174,29 @@ import Testing
         try .putClient("thief", #"{"apps":"all","can":["read"]}"#),
     ])
     mutating func `a pending request is rejected once its key loses access`(revocation: ChangeRequest) throws {
-        let key = try bench.makeKey(.putClient("thief", #"{"can":["admin"]}"#))
+        let key = try fixture.makeKey(.putClient("thief", #"{"can":["admin"]}"#))
         let request = ChangeRequest(.putClient("backdoor", try settings(#"{"can":["admin"]}"#)), by: "thief", key: key)
 
-        try bench.make(revocation)
+        try fixture.make(revocation)
 
-        #expect(bench.outcome(of: request) == "authorRevoked")
+        #expect(fixture.outcome(of: request) == "authorRevoked")
     }
 
     // MARK: Merging
 
     @Test mutating func `diverged histories converge in any order without restoring a revoked key`() throws {
-        var entries = try bench.make(.putApp("wxnew")).entries
-        let added = try bench.make(.putClient("shop"))
-        var other = bench
+        var entries = try fixture.make(.putApp("wxnew")).entries
+        let added = try fixture.make(.putClient("shop"))
+        var other = fixture
         entries += added.entries
-        entries += try bench.make(.revoke("shop")).entries
+        entries += try fixture.make(.revoke("shop")).entries
         other.now += 1
         entries += try other.make(.rotate("shop")).entries
         entries += try other.make(.removeApp("wxnew")).entries
 
         for seed: UInt64 in 0..<20 {
             var generator = SplitMix64(seed: seed)
-            var merged = try Bench()
+            var merged = try TestRegistry()
             merged.merge((entries + entries).shuffled(using: &generator))
 
             #expect(
@@ -202,42 +204,42 @@ import Testing
                     == other.registry.header(of: .client("shop"))?.version
             )
             #expect(merged.directory.app(id: "wxnew") == nil)
-            #expect(!merged.works(try #require(added.key).reveal()))
+            #expect(!merged.accepts(try #require(added.key).reveal()))
         }
     }
 
     @Test mutating func `a change wins over one from a node whose clock is ahead`() throws {
-        try bench.make(.putClient("shop"))
-        bench.now -= 3600
+        try fixture.make(.putClient("shop"))
+        fixture.now -= 3600
 
-        try bench.make(.revoke("shop"))
+        try fixture.make(.revoke("shop"))
 
-        #expect(bench.directory.client(id: "shop") == nil)
+        #expect(fixture.directory.client(id: "shop") == nil)
     }
 
     @Test mutating func `the file wins a name conflict, and the conflict is reported`() throws {
-        try bench.make(.putApp("wxnew"))
-        let file = try makeConfiguration(moreApps: "{ appid: wxnew, name: filed, secret: { value: \(appSecret) } }")
-        #expect(bench.registry.newConflicts(with: file) == [.app(AppID("wxnew"))])
+        try fixture.make(.putApp("wxnew"))
+        let file = try makeConfiguration(extraApps: "{ appid: wxnew, name: filed, secret: { value: \(appSecret) } }")
+        #expect(fixture.registry.newConflicts(with: file) == [.app(AppID("wxnew"))])
 
-        bench.registry.file = Directory(file)
+        fixture.registry.file = Directory(file)
 
-        #expect(bench.directory.app(id: "wxnew")?.name == "filed")
-        #expect(bench.registry.failures == [.conflict(.app(AppID("wxnew")))])
-        #expect(bench.registry.newConflicts(with: file).isEmpty)
+        #expect(fixture.directory.app(id: "wxnew")?.name == "filed")
+        #expect(fixture.registry.failures == [.conflict(.app(AppID("wxnew")))])
+        #expect(fixture.registry.newConflicts(with: file).isEmpty)
     }
 
     @Test mutating func `an app does not overwrite a mirror that was later added to the file`() throws {
-        let file = bench.registry.file
+        let file = fixture.registry.file
         var withoutMirrors = file.configuration
         withoutMirrors.apps[0].mirrors = []
-        bench.registry.file = Directory(withoutMirrors)
-        try bench.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","publish":["seed"]}"#))
+        fixture.registry.file = Directory(withoutMirrors)
+        try fixture.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","publish":["seed"]}"#))
 
-        bench.registry.file = file
+        fixture.registry.file = file
 
-        #expect(bench.directory.app(id: "wxnew")?.mirrors == [])
-        #expect(bench.registry.failures == [.conflict(.app(AppID("wxnew")))])
+        #expect(fixture.directory.app(id: "wxnew")?.mirrors == [])
+        #expect(fixture.registry.failures == [.conflict(.app(AppID("wxnew")))])
     }
 
     // MARK: Storage format (never edit these samples)
@@ -255,10 +257,10 @@ import Testing
             #"{"header":{\#(header),"name":{"item":{"_0":{"client":{"_0":"new"}}}}},"settings":{"can":["later-right"]}}"#,
         ]
 
-        bench.merge(samples.compactMap { RegistryEntry(json: Array($0.utf8)) })
+        fixture.merge(samples.compactMap { RegistryEntry(json: Array($0.utf8)) })
 
-        #expect(bench.directory.app(id: "wx1")?.secret == Secret(appSecret))
-        #expect(bench.directory.client(id: "shop")?.keys.map(\.expiry) == [5])
-        #expect(bench.registry.failures == [.unusable(.client("new"))])
+        #expect(fixture.directory.app(id: "wx1")?.secret == Secret(appSecret))
+        #expect(fixture.directory.client(id: "shop")?.keys.map(\.expiry) == [5])
+        #expect(fixture.registry.failures == [.unusable(.client("new"))])
     }
 }

@@ -10,15 +10,15 @@ let rootKey = "the-key-of-the-admin"
 let fileKey = "the-key-of-a-client-in-the-file"
 
 /// A cluster's configuration with the app `wxfile`, the client `filed` and the admin `root`.
-func makeConfiguration(moreApps: String = "", moreClients: String = "") throws -> Configuration {
+func makeConfiguration(extraApps: String = "", extraClients: String = "") throws -> Configuration {
     try Configuration(
         yaml: """
             cluster: { redis: "redis://localhost", secret: { value: the-secret-of-the-cluster } }
             node: { id: a }
-            apps: [{ appid: wxfile, secret: { value: \(appSecret) }, publish: [seed] }, \(moreApps)]
+            apps: [{ appid: wxfile, secret: { value: \(appSecret) }, publish: [seed] }, \(extraApps)]
             clients: [
               { id: filed, key: { value: \(fileKey) }, apps: all },
-              { id: root, key: { value: \(rootKey) }, can: [admin] }, \(moreClients)]
+              { id: root, key: { value: \(rootKey) }, can: [admin] }, \(extraClients)]
             """
     )
 }
@@ -60,7 +60,7 @@ extension ChangeRequest {
 }
 
 /// A registry that plans and merges its own changes, at a time that the test sets.
-struct Bench {
+struct TestRegistry {
     var registry: Registry
     /// In Unix seconds.
     var now = 1_800_000_000
@@ -116,7 +116,7 @@ struct Bench {
         return []
     }
 
-    func works(_ key: String) -> Bool {
+    func accepts(_ key: String) -> Bool {
         let digest = Crypto.sha256(key.utf8)
         let keys = directory.configuration.clients.flatMap(\.keys)
         return keys.contains { $0.digest == digest && $0.works(at: now) }

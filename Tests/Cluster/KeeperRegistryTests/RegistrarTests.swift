@@ -275,8 +275,8 @@ extension Registrar.State {
             try harness.sandbox.write(secret.reveal(), to: "secret")
             let store = try FileStore(folder: harness.sandbox.path, logger: LogRecorder().logger)
             let copy = RegistryFile(folder: harness.sandbox.path, keyring: Keyring(store.secret))
-            var bench = try Bench()
-            try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))
+            var fixture = try TestRegistry()
+            try await copy.write(fixture.make(.putClient("shop")).entries.map(\.json))
 
             await store.close()
             // The guide tells the operator to move the node's secret file and use it as the cluster secret.

@@ -23,19 +23,19 @@ extension StoreTests {
             let stepCount = backend == .file ? 100 : 800
 
             try await backend.with { store in
-                var walk = Walk()
+                var generator = CommandGenerator()
                 for step in 0..<stepCount {
-                    let command = walk.command(step)
+                    let command = generator.command(step)
                     let reply = try await store.send(command)
                     if step == 0 {
-                        walk.model.server = reply.server
+                        generator.model.server = reply.server
                     }
 
-                    let expected = walk.model.perform(command, at: reply.time).reply
+                    let expected = generator.model.perform(command, at: reply.time).reply
                     try #require(reply == expected, "step \(step): \(command)")
 
                     if case .tick = command {
-                        walk.cursor = reply.cursor
+                        generator.cursor = reply.cursor
                     }
                 }
             }
@@ -112,7 +112,7 @@ extension StoreTests {
 }
 
 /// Generates random commands, most of which satisfy their preconditions.
-private struct Walk {
+private struct CommandGenerator {
     /// The values from which one step builds its command.
     private struct Choices {
         let id: CredentialID

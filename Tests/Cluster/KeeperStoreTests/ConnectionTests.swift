@@ -85,8 +85,8 @@ extension StoreTests {
         @Test func `the store reconnects only when DNS no longer returns its current address`() async throws {
             try await Sandbox.with { sandbox in
                 let oldServer = try await RedisServer(in: sandbox)
-                let samePortElsewhere = ["--port", "\(oldServer.port)", "--bind", "127.0.0.2"]
-                _ = try await RedisServer(samePortElsewhere, in: sandbox)
+                let secondServerArguments = ["--port", "\(oldServer.port)", "--bind", "127.0.0.2"]
+                _ = try await RedisServer(secondServerArguments, in: sandbox)
                 let dns = FakeResolver()
                 let endpoint = RedisEndpoint(host: "redis.example", port: oldServer.port)
 

@@ -80,13 +80,15 @@ extension StoreTests {
         @Test func `a failed write throws and changes nothing`() async throws {
             try await withFileStore { store, folder in
                 // A directory at the temporary file's path makes every write fail.
-                let draft = folder + "/state.new"
-                try files.createDirectory(atPath: draft, withIntermediateDirectories: false)
+                let temporaryPath = folder + "/state.new"
+                try files.createDirectory(atPath: temporaryPath, withIntermediateDirectories: false)
 
-                await #expect(throws: StoreError.rejected(.file(.inaccessible, path: draft))) { try await store.put() }
+                await #expect(throws: StoreError.rejected(.file(.inaccessible, path: temporaryPath))) {
+                    try await store.put()
+                }
                 #expect(try await store.tick().records[0] == nil)
 
-                try files.removeItem(atPath: draft)
+                try files.removeItem(atPath: temporaryPath)
                 #expect(try await store.put(credential(version: 1))?.version == 1)
             }
         }

@@ -17,7 +17,7 @@ extension StoreTests {
             String(repeating: "9", count: 99_000),
         ]
 
-        private static let fieldsOfHashes = [
+        private static let fieldsByHash = [
             "lease": ["epoch", "beat", "holder", "member"],
             "nodes": ["a", "stranger"],
             "tok:wxshop": ["version", "token", "failure", "call", "window", "doubt"],
@@ -26,7 +26,7 @@ extension StoreTests {
         @Test(arguments: Backend.servers)
         func `junk in any field is overwritten`(backend: Backend) async throws {
             try await withRedis(program: backend.rawValue) { store, server in
-                for (hash, fields) in Self.fieldsOfHashes {
+                for (hash, fields) in Self.fieldsByHash {
                     for field in fields {
                         for junk in Self.junkValues {
                             try await server.send(command(writing: junk, to: field, of: hash))
@@ -84,7 +84,7 @@ extension StoreTests {
 
         @Test func `nothing can be decrypted without the secret`() async throws {
             try await withRedis { store, server in
-                try await writeEveryKindOfValue(to: store)
+                try await writeAllValueTypes(to: store)
 
                 let storedValues = try await server.send("HVALS", key("tok:wxshop")).elements.map(\.text)
                 #expect(!storedValues.joined().contains("plain-"))
@@ -119,15 +119,15 @@ extension StoreTests {
 
         @Test func `a value cannot be decrypted after it is moved`() async throws {
             try await withRedis { store, server in
-                try await writeEveryKindOfValue(to: store)
+                try await writeAllValueTypes(to: store)
 
                 // Give each value a different app, list, version, holder or name from the one it was encrypted for.
                 try await server.send("COPY", key("tok:wxshop"), key("tok:other"))
                 try await server.send("COPY", key("history:terms"), key("history:rotations"))
                 try await server.send("HSET", key("tok:wxshop"), "version", "8")
                 try await server.send("HSET", key("lease"), "holder", "5")
-                let alicesEntry = try await server.send("HGET", key("nodes"), "a").text
-                try await server.send("HSET", key("nodes"), "c", alicesEntry)
+                let aliceEntry = try await server.send("HGET", key("nodes"), "a").text
+                try await server.send("HSET", key("nodes"), "c", aliceEntry)
 
                 let seen = try await store.tick(bob) { $0.reads.append(CredentialID(parsing: "other")) }
                 for record in seen.records {
@@ -140,7 +140,7 @@ extension StoreTests {
             }
         }
 
-        private func writeEveryKindOfValue(to store: RedisStore) async throws {
+        private func writeAllValueTypes(to store: RedisStore) async throws {
             try await store.tick()
             try await store.put(credential(version: 7))
             try await store.append([1], to: .terms, before: .soon)
@@ -156,7 +156,7 @@ extension StoreTests {
         }
 
         /// Takes the lease and writes the record as a node would, with a compare-and-set on what it last read.
-        private func expectRecovery(of store: RedisStore, from damage: Comment) async throws {
+        private func expectRecovery(of store: RedisStore, from label: Comment) async throws {
             let seen = try await store.tick { tick in
                 tick.expired = nil
                 tick.cursor = 0
@@ -165,21 +165,21 @@ extension StoreTests {
                 tick.expired = seen.heartbeat
                 tick.highestEpoch = .max
             }
-            #expect(leading.holder == alice, damage)
-            #expect(leading.heartbeat.epoch > 0, damage)
+            #expect(leading.holder == alice, label)
+            #expect(leading.heartbeat.epoch > 0, label)
 
             let begun = try await store.begin(after: leading).writtenRecord
-            #expect(begun?.call == call(1), damage)
+            #expect(begun?.call == call(1), label)
 
             let restored = try await store.put(credential(version: 8), over: begun?.version ?? 0)
-            #expect(restored?.credential == credential(version: 8), damage)
+            #expect(restored?.credential == credential(version: 8), label)
 
             try await store.send(.store(.init(shop, callID: 1, credential: credential(version: 9))))
             let after = try await store.tick { $0.cursor = leading.cursor }
-            #expect(after.changes == [shop], damage)
-            #expect(after.records[0]?.credential == credential(version: 9), damage)
-            #expect(after.members.map(\.member) == [alice], damage)
-            #expect(after.heartbeat != leading.heartbeat, damage)
+            #expect(after.changes == [shop], label)
+            #expect(after.records[0]?.credential == credential(version: 9), label)
+            #expect(after.members.map(\.member) == [alice], label)
+            #expect(after.heartbeat != leading.heartbeat, label)
         }
     }
 }

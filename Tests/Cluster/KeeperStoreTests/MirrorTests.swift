@@ -15,7 +15,7 @@ extension StoreTests {
             // The store compares 200 keys at a time, so these make three batches.
             let keys = (0..<450).map { MirrorKey("m\($0)", .token) } + [MirrorKey("end", .end(lessSeconds: 120))]
             let expiry = ContinuousClock.now + .seconds(600)
-            let damageToSevenKeys = [
+            let tamperingCommands = [
                 "DEL m0 m1",
                 "LPUSH m1 t",
                 "SET m2 other KEEPTTL",
@@ -29,7 +29,7 @@ extension StoreTests {
                 #expect(try await writeCount(mirroring: keys, until: expiry, in: store, on: server) == 451)
                 #expect(try await writeCount(mirroring: keys, until: expiry, in: store, on: server) == 0)
 
-                for command in damageToSevenKeys {
+                for command in tamperingCommands {
                     try await server.send(line: command)
                 }
 

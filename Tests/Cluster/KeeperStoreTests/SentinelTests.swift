@@ -40,7 +40,7 @@ extension StoreTests {
             try await SentinelSet.with { set in
                 var endpoints: [RedisEndpoint] = []
                 for sentinel in set.sentinels {
-                    try await sentinel.send(documentedACL(of: "watcher"))
+                    try await sentinel.send(documentedACL(for: "watcher"))
                     var endpoint = sentinel.endpoint
                     endpoint.user = "watcher"
                     endpoint.password = Secret("PASSWORD")

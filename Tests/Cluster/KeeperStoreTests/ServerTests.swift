@@ -46,8 +46,8 @@ extension StoreTests {
                 await store.mainLink.current?.close()
                 let after = try await store.tick()
 
-                let countsAsAnotherServer = after.server != before.server
-                #expect(countsAsAnotherServer == isRestricted)
+                let isNewServer = after.server != before.server
+                #expect(isNewServer == isRestricted)
                 #expect(after.heartbeat.epoch == before.heartbeat.epoch)
 
                 // One warning is about INFO, the other about SUBSCRIBE.
@@ -57,7 +57,7 @@ extension StoreTests {
         }
 
         @Test func `the documented ACL allows every command that the scripts call`() throws {
-            let acl = try documentedACL(of: "keeper")
+            let acl = try documentedACL(for: "keeper")
             for match in ScriptCall.script.source.matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
                 #expect(acl.contains("+" + match.command.lowercased()))
             }
@@ -65,7 +65,7 @@ extension StoreTests {
 
         @Test func `the documented user keeps working after a password change until it reconnects`() async throws {
             try await withRedisServer { server in
-                try await server.send(documentedACL(of: "keeper"))
+                try await server.send(documentedACL(for: "keeper"))
                 var endpoint = server.endpoint
                 endpoint.user = "keeper"
                 endpoint.password = Secret("PASSWORD")

@@ -87,14 +87,14 @@ extension StoreTests {
 
         @Test(arguments: ["TLSv1.2", "TLSv1.3"])
         func `a missing client certificate is reported`(version: String) async throws {
-            try await TLSServer.run(wantsClientCertificate: true, protocols: version) { server in
+            try await TLSServer.run(requiresClientCertificate: true, protocols: version) { server in
                 let message = try #require(await server.connectionError(using: server.trusted))
                 #expect(message.contains("client certificate is missing"))
             }
         }
 
         @Test func `the client certificate is presented`() async throws {
-            try await TLSServer.run(wantsClientCertificate: true) { server in
+            try await TLSServer.run(requiresClientCertificate: true) { server in
                 var settings = server.trusted
                 settings.identity = server.identity
                 #expect(await server.connectionError(using: settings) == nil)
@@ -134,7 +134,7 @@ private struct TLSServer {
     static func run(
         for names: String = "IP:127.0.0.1",
         isExpired: Bool = false,
-        wantsClientCertificate: Bool = false,
+        requiresClientCertificate: Bool = false,
         protocols: String = "TLSv1.2 TLSv1.3",
         _ body: (TLSServer) async throws -> Void
     ) async throws {
@@ -145,7 +145,7 @@ private struct TLSServer {
                 "--tls-cert-file", files.certificate,
                 "--tls-key-file", files.key,
                 "--tls-ca-cert-file", files.certificate,
-                "--tls-auth-clients", wantsClientCertificate ? "yes" : "no",
+                "--tls-auth-clients", requiresClientCertificate ? "yes" : "no",
                 "--tls-protocols", protocols,
             ]
             let port = try sandbox.port()

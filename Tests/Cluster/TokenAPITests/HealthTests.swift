@@ -9,7 +9,7 @@ import Testing
     @Test(arguments: ["/livez", "/readyz", "/leader", "/health"])
     func `a health check needs no key and reveals no app or address`(path: String) async throws {
         try await TestServer.with { node in
-            node.failFetch(of: "wx1", losingToken: true)
+            node.failFetch(for: "wx1", losingToken: true)
             let reply = try await node.get(path)
             #expect(reply.status == 200)
             for word in ["wx1", "商城", "http"] {
@@ -20,7 +20,7 @@ import Testing
 
     @Test func `health counts the apps that lack a token`() async throws {
         try await TestServer.with { node in
-            node.failFetch(of: "wx1", losingToken: true)
+            node.failFetch(for: "wx1", losingToken: true)
             let reply = try await node.get("/health")
             #expect(reply["apps"] == #"{"healthy":3,"total":4,"unhealthy":1}"#)
         }

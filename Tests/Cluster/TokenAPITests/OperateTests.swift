@@ -6,7 +6,7 @@ import Testing
 @Suite struct OperateTests {
     private struct StepDown {
         let outcome: StepDownOutcome
-        var leadersOutcome: StepDownOutcome?
+        var forwardedOutcome: StepDownOutcome?
         let status: Int
         var leader: String?
     }
@@ -43,9 +43,9 @@ import Testing
         let handover = StepDownOutcome.handedOver(to: NodeName("c"), 8, gap: .zero)
         let cases = [
             StepDown(outcome: handover, status: 200, leader: "c"),
-            StepDown(outcome: .notLeader(other), leadersOutcome: handover, status: 200, leader: "c"),
-            StepDown(outcome: .notLeader(other), leadersOutcome: .notLeader(other), status: 409),
-            StepDown(outcome: .notLeader(other), leadersOutcome: nil, status: 502),
+            StepDown(outcome: .notLeader(other), forwardedOutcome: handover, status: 200, leader: "c"),
+            StepDown(outcome: .notLeader(other), forwardedOutcome: .notLeader(other), status: 409),
+            StepDown(outcome: .notLeader(other), forwardedOutcome: nil, status: 502),
             StepDown(outcome: .notLeader(nil), status: 503),
             StepDown(outcome: .noPeer, status: 409),
             StepDown(outcome: .timedOut, status: 504),
@@ -53,7 +53,7 @@ import Testing
         try await TestServer.with { node in
             for expected in cases {
                 node.fake.with { $0.stepDownOutcome = expected.outcome }
-                node.fake.with { $0.leadersOutcome = expected.leadersOutcome }
+                node.fake.with { $0.forwardedOutcome = expected.forwardedOutcome }
                 let reply = try await node.post("/operate/step-down", key: "admin-key")
                 #expect(reply.status == expected.status)
                 #expect(reply["leader"] == expected.leader)

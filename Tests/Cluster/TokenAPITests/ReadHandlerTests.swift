@@ -68,7 +68,7 @@ import TokenAPI
         try await TestServer.with(TestConfiguration.standard + Self.clients) { node in
             node.fake.changeCredential("wxK") { $0.credential = nil }
             node.fake.changeCredential("wx1#wx_card") { $0.credential = nil }
-            try node.useUpReads(of: "slow")
+            try node.exhaustReadLimit(for: "slow")
 
             for request in Self.successes + Self.failures {
                 let label = Comment(rawValue: request.debugDescription)

@@ -53,14 +53,14 @@ import WeChatAPI
     @Test func `a keep-alive connection sees every change immediately`() async throws {
         try await TestServer.with { node in
             let connection = try await node.connect()
-            #expect(try await connection.ask(Requests.read)["access_token"] == "token-wx1")
+            #expect(try await connection.send(Requests.read)["access_token"] == "token-wx1")
 
             node.fake.setToken("next", of: "wx1")
             node.fake.with { $0.now = .seconds(700) }
-            #expect(try await connection.ask(Requests.read).body.hasSuffix(#""next","expires_in":3000,"stale":true}"#))
+            #expect(try await connection.send(Requests.read).body.hasSuffix(#""next","expires_in":3000,"stale":true}"#))
 
             node.fake.with { $0.now = .seconds(3700) }
-            #expect(try await connection.ask(Requests.read).status == 503)
+            #expect(try await connection.send(Requests.read).status == 503)
         }
     }
 
@@ -73,11 +73,11 @@ import WeChatAPI
                 state.nextAttempt = .seconds(400)
             }
 
-            let own = try await node.get("/token", key: "shop-key")
+            let native = try await node.get("/token", key: "shop-key")
             let dropIn = try await node.get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=shop-key")
-            #expect(own.status == 503)
+            #expect(native.status == 503)
             #expect(dropIn.status == 200)
-            for reply in [own, dropIn] {
+            for reply in [native, dropIn] {
                 #expect(reply.errcode == 40_125)
                 #expect(reply.header("Retry-After") == "300")
                 #expect(reply.errmsg.contains(cause.message.text()))
@@ -108,7 +108,7 @@ import WeChatAPI
 
     @Test func `reporting a token that WeChat accepts returns still_valid`() async throws {
         try await TestServer.with { node in
-            node.fake.respondThatTokenIsStillValid(of: "wx1")
+            node.fake.stubStillValidResponse(for: "wx1")
             let reply = try await node.report("x")
             #expect(reply["still_valid"] == "true")
         }

@@ -81,7 +81,7 @@ import Testing
         try await TestServer.withRecording { node in
             let connection = try await node.connect()
             for _ in 0..<1200 {
-                _ = try await connection.ask(http("GET /cgi-bin/user/get?access_token=bot-key"))
+                _ = try await connection.send(http("GET /cgi-bin/user/get?access_token=bot-key"))
             }
 
             _ = try await node.usage(atLeast: 1200)
@@ -176,7 +176,7 @@ import Testing
         try await TestServer.withRecording { node in
             let connection = try await node.connect()
             for address in ["10.0.0.1", "10.0.0.2", "10.0.0.1"] {
-                _ = try await connection.ask(http("GET /token", key: "shop-key", ["X-Forwarded-For: \(address)"]))
+                _ = try await connection.send(http("GET /token", key: "shop-key", ["X-Forwarded-For: \(address)"]))
             }
             _ = try await node.get("/cgi-bin/user/get?access_token=shop-key")
 

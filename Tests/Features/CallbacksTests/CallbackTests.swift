@@ -162,8 +162,8 @@ import Testing
                 try await eventually("it listens") { (try? await publicNode.get("/livez"))?.status == 200 }
 
                 // The handler of `/livez` has read the state.
-                let handlersLoop = try #require(node.fake.with { $0.readersEventLoop })
-                #expect(!MultiThreadedEventLoopGroup.singleton.makeIterator().contains { $0 === handlersLoop })
+                let handlerLoop = try #require(node.fake.with { $0.lastReadEventLoop })
+                #expect(!MultiThreadedEventLoopGroup.singleton.makeIterator().contains { $0 === handlerLoop })
 
                 #expect(try await publicNode.get(check).body == "42")
                 let query = "?appid=wx1&secret=the-key-of-the-admin&grant_type=client_credential"

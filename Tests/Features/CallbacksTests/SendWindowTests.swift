@@ -9,7 +9,7 @@ import Testing
     }
 
     private struct Outcome {
-        static let quick = Outcome(seconds: 1, isDelivered: true)
+        static let fast = Outcome(seconds: 1, isDelivered: true)
         static let slow = Outcome(seconds: 30, isDelivered: true)
         static let rejection = Outcome(seconds: 1, isDelivered: false)
         static let timeout = Outcome(seconds: 60, isDelivered: false)
@@ -29,7 +29,7 @@ import Testing
     }
 
     /// Sends a backlog in rounds whose events finish together, and returns the number sent in each round.
-    private func widths(ofRounds rounds: [Outcome]) -> [Int] {
+    private func windowSizes(forRounds rounds: [Outcome]) -> [Int] {
         var window = window(ages: Array(repeating: 60, count: 200))
         var now = start
         return rounds.map { outcome in
@@ -72,10 +72,10 @@ import Testing
 
     @Test func `the window shrinks to four if all events time out, and grows only on fast responses`() {
         let rounds: [Outcome] = [
-            .quick, .rejection, .timeout, .timeout, .slow, .rejection, .quick, .quick, .quick, .quick,
+            .fast, .rejection, .timeout, .timeout, .slow, .rejection, .fast, .fast, .fast, .fast,
         ]
 
-        #expect(widths(ofRounds: rounds) == [16, 16, 16, 4, 4, 4, 4, 8, 16, 16])
+        #expect(windowSizes(forRounds: rounds) == [16, 16, 16, 4, 4, 4, 4, 8, 16, 16])
     }
 
     @Test(arguments: [(1.0, 16), (30, 11)])

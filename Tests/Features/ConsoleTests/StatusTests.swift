@@ -40,11 +40,11 @@ import Testing
             }
             #expect(try await node.status().level == .healthy)
 
-            node.failFetch(of: "wx1", losingToken: false)
+            node.failFetch(for: "wx1", losingToken: false)
             #expect(try await node.status().level == .warning)
 
             for id in ["hr", "hr#jsapi", "crm"] {
-                node.failFetch(of: id, losingToken: true)
+                node.failFetch(for: id, losingToken: true)
             }
             let status = try await node.status(language: "zh-CN")
             #expect(status.level == .critical)
@@ -62,8 +62,8 @@ import Testing
 
     @Test func `apps that were rejected for different addresses are separate concerns`() async throws {
         try await TestServer.with { node in
-            node.failFetch(of: "crm", losingToken: true, address: "203.0.113.1")
-            node.failFetch(of: "hr", losingToken: true, address: "203.0.113.2")
+            node.failFetch(for: "crm", losingToken: true, address: "203.0.113.1")
+            node.failFetch(for: "hr", losingToken: true, address: "203.0.113.2")
 
             let problems = try await node.status().problems
             #expect(problems.map(\.appCount) == [1, 1])
@@ -81,7 +81,7 @@ import Testing
             "search=hr&limit=2&page=9": ["hr#jsapi"],
         ]
         try await TestServer.with { node in
-            node.failFetch(of: "crm", losingToken: false)
+            node.failFetch(for: "crm", losingToken: false)
             for (query, apps) in appsByQuery {
                 let status = try await node.status(query)
                 #expect(status.apps.map(\.appid) == apps, "\(query)")
@@ -157,7 +157,7 @@ import Testing
 
     @Test func `the metrics include everything that the alerts and the dashboard use`() async throws {
         try await TestServer.with { node in
-            node.failFetch(of: "wx1", losingToken: false)
+            node.failFetch(for: "wx1", losingToken: false)
             _ = try await node.get("/token", key: "shop-key")
 
             let metrics = try await node.get("/metrics", key: "watcher-key").body

@@ -111,8 +111,8 @@ import Testing
             #expect(replies.map(\.errcode) == [40001, 40001, 40001, 48001, 48001])
             #expect(replies[3].errmsg.contains("token URL"))
 
-            let fromElsewhere = try await node.get(target, headers: ["X-Forwarded-For: 10.0.0.2"])
-            #expect(fromElsewhere.errcode == 40001)
+            let otherAddressReply = try await node.get(target, headers: ["X-Forwarded-For: 10.0.0.2"])
+            #expect(otherAddressReply.errcode == 40001)
         }
     }
 

@@ -37,7 +37,7 @@ import WeChatSimulator
             #expect(try await attemptCount(under: .status(502), at: node, wechat) == 1)
             #expect(try await attemptCount(under: .error(42001), at: node, wechat) == 2)
 
-            node.fake.respondThatTokenIsStillValid(of: "wx1")
+            node.fake.stubStillValidResponse(for: "wx1")
             #expect(try await attemptCount(under: .error(40001), at: node, wechat) == 1)
         }
     }
@@ -118,7 +118,7 @@ import WeChatSimulator
 
     @Test func `an early chunked response from WeChat ends the upload`() async throws {
         let rejection = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk("{}") + chunk("")
-        try await TestServer.withDeafWeChat(sending: rejection) { node in
+        try await TestServer.withStalledWeChat(sending: rejection) { node in
             let response = try await node.upload(Array(repeating: 0, count: 20 << 20), isChunked: false)
             #expect(response == "{}")
         }
@@ -126,7 +126,7 @@ import WeChatSimulator
 
     @Test func `a response with conflicting Content-Length headers returns 504`() async throws {
         let response = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n{}"
-        try await TestServer.withDeafWeChat(sending: response) { node in
+        try await TestServer.withStalledWeChat(sending: response) { node in
             let reply = try await node.sendMessage()
             #expect(reply.status == 504)
         }

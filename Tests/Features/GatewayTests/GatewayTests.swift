@@ -54,7 +54,7 @@ import WeChatSimulator
             let otherCluster = Keyring(Secret("other"))
             let expiredPass = try forgePass(at: node, expiry: 1, keyring: node.fake.keyring)
             let foreignPass = try forgePass(at: node, expiry: .max, keyring: otherCluster)
-            let passOfWide = try await node.pass(of: "wide")
+            let widePass = try await node.pass(for: "wide")
             let errcodeByCredential = [
                 realToken: 40001,
                 expiredPass: 42001,
@@ -63,7 +63,7 @@ import WeChatSimulator
                 "far-key": 48001,
                 "wide-key": 48001,
                 "bot-key&from_appid=hr": 48001,
-                "\(passOfWide)&from_appid=hr": 48001,
+                "\(widePass)&from_appid=hr": 48001,
                 "bot-key&access_token=other": 48001,
             ]
 
@@ -96,8 +96,8 @@ import WeChatSimulator
             #expect(try await node.get("/token", key: "bot-key").status == 403)
             #expect(try await node.post("/token/refresh", #"{"access_token":"x"}"#, key: "bot-key").status == 403)
 
-            #expect(try await node.get(ticket + node.pass(of: "bot")).errcode == 48001)
-            #expect(try await node.get(ticket + node.pass(of: "wide")).errcode == 0)
+            #expect(try await node.get(ticket + node.pass(for: "bot")).errcode == 48001)
+            #expect(try await node.get(ticket + node.pass(for: "wide")).errcode == 0)
             #expect(try await node.get(ticket + "bot-key").errcode == 48001)
             #expect(try await node.get(ticket + "wide-key&from_appid=wx1").errcode == 0)
 
@@ -115,10 +115,10 @@ import WeChatSimulator
         try await TestServer.withSimulatorAndToken { node, _ in
             let connection = try await node.connect()
             for number in 0..<110 {
-                _ = try await connection.ask(http("GET /cgi-bin/media/\(number)", key: "bot-key"))
+                _ = try await connection.send(http("GET /cgi-bin/media/\(number)", key: "bot-key"))
             }
             for _ in 0..<200 {
-                _ = try await connection.ask(http("GET /a/b?access_token=far-key"))
+                _ = try await connection.send(http("GET /a/b?access_token=far-key"))
             }
             #expect(node.server.gateway.callCounts.count == 101)
             #expect(node.log.lines.count < 200)
@@ -131,19 +131,19 @@ import WeChatSimulator
             let bot = try #require(configuration.clients.firstIndex { $0.id == "bot" })
             configuration.clients[bot].keys += Client(defaultKey: Secret("new-key")).keys
             node.fake.reload(configuration)
-            let passOfOldKey = try await node.pass(of: "bot")
-            let passOfNewKey = try await node.pass(of: "new")
+            let oldKeyPass = try await node.pass(for: "bot")
+            let newKeyPass = try await node.pass(for: "new")
 
             configuration.clients[bot].keys.removeFirst()
             node.fake.reload(configuration)
-            #expect(try await node.get("/cgi-bin/echo?access_token=\(passOfOldKey)").errcode == 42001)
-            #expect(try await node.get("/cgi-bin/echo?access_token=\(passOfNewKey)")["method"] == "GET")
+            #expect(try await node.get("/cgi-bin/echo?access_token=\(oldKeyPass)").errcode == 42001)
+            #expect(try await node.get("/cgi-bin/echo?access_token=\(newKeyPass)")["method"] == "GET")
         }
     }
 
     @Test func `a token prefix that an error page echoes is masked`() async throws {
         let page = "HTTP/1.1 404 Not Found\r\nContent-Length: 18\r\n\r\n=0123456789abcdef."
-        try await TestServer.withDeafWeChat(sending: page) { node in
+        try await TestServer.withStalledWeChat(sending: page) { node in
             node.fake.setToken("0123456789abcdefghij", of: "wx1")
             let reply = try await node.sendMessage()
             #expect(reply.body == "=****************.")
@@ -153,7 +153,7 @@ import WeChatSimulator
     @Test func `a 404 from WeChat does not trigger a failover to another domain`() async throws {
         let notFound = "HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"
         try await SimulatorServer.run(apps: []) { backup in
-            try await TestServer.withDeafWeChat(sending: notFound, fallback: backup.url) { node throws in
+            try await TestServer.withStalledWeChat(sending: notFound, fallback: backup.url) { node throws in
                 #expect(try await node.sendMessage().status == 404)
                 #expect(try await node.sendMessage().status == 404)
             }

@@ -32,14 +32,14 @@ import Testing
 
     /// Returns how many requests reached nginx.
     private func sendMutations(to node: TestServer, as client: String, seed: UInt64) async throws -> Int {
-        let pass = try await node.pass(of: client)
+        let pass = try await node.pass(for: client)
         var mutator = Mutator(random: SplitMix64(seed: seed))
         var connection = try await node.connect()
         var reachedCount = 0
 
         for _ in 0..<(isLongRun ? 1000 : 100) {
             let target = mutator.makeTarget(with: pass)
-            let reply = try await connection.ask(http("GET \(target)"))
+            let reply = try await connection.send(http("GET \(target)"))
             if reply.header("Connection") == "close" {
                 connection = try await node.connect()
             }
@@ -49,7 +49,7 @@ import Testing
             let hasReachedNginx = reply.header("Server") != nil
             if hasReachedNginx {
                 try #require(target.percentDecoded.contains(pass), "\(target)")
-                try checkEcho(reply.body, ofCallBy: client, label: "\(target)")
+                try checkEcho(reply.body, for: client, label: "\(target)")
                 reachedCount += 1
             }
         }
@@ -57,7 +57,7 @@ import Testing
     }
 
     /// Checks that nginx saw a path that the client may call, and exactly one token, which is ours.
-    private func checkEcho(_ echo: String, ofCallBy client: String, label: Comment) throws {
+    private func checkEcho(_ echo: String, for client: String, label: Comment) throws {
         let words = echo.split(separator: " ").map(String.init)
         try #require(words.count == 3, label)
         let path = words[1]

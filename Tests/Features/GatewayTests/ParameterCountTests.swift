@@ -28,11 +28,11 @@ import Testing
 
     @Test(arguments: [100, 200])
     func `a call or login with over 100 parameters is rejected`(count: Int) async throws {
-        let surplus = parameters(count: count)
+        let excess = parameters(count: count)
         try await TestServer.withScriptedWeChat(clients: bot) { node, wechat throws in
-            #expect(try await node.get("/cgi-bin/menu/get?\(surplus)&access_token=bot-key").errcode == 48001)
-            #expect(try await node.get(login + surplus).errcode == 48001)
-            #expect(try await node.post(login, surplus).errcode == 48001)
+            #expect(try await node.get("/cgi-bin/menu/get?\(excess)&access_token=bot-key").errcode == 48001)
+            #expect(try await node.get(login + excess).errcode == 48001)
+            #expect(try await node.post(login, excess).errcode == 48001)
             #expect(wechat.targets.isEmpty)
         }
     }

@@ -37,7 +37,7 @@ import Testing
         try await withFiles { files in
             let configuration = try read(node(serving: "leaf"), in: files.folder)
 
-            expectOne(configuration.warnings, saying: "chain is missing")
+            expectOne(configuration.warnings, containing: "chain is missing")
         }
     }
 
@@ -66,13 +66,13 @@ import Testing
 
             let configuration = try read(node(serving: "old", key: "old"), in: files.folder)
 
-            expectOne(configuration.warnings, saying: "Renew it")
+            expectOne(configuration.warnings, containing: "Renew it")
         }
     }
 
     @Test func `a key that does not match the certificate is an error`() async throws {
         try await withFiles { files in
-            expectOne(errors(node(serving: "ca", key: "leaf"), in: files.folder), saying: "key does not match")
+            expectOne(errors(node(serving: "ca", key: "leaf"), in: files.folder), containing: "key does not match")
         }
     }
 
@@ -81,7 +81,7 @@ import Testing
             let chain = try readFile(files.leaf.path) + readFile(files.authority.path)
             _ = try files.sandbox.write(String(chain.dropLast(40)), to: "cut.pem")
 
-            expectOne(errors(node(serving: "cut"), in: files.folder), saying: "certificates in PEM")
+            expectOne(errors(node(serving: "cut"), in: files.folder), containing: "certificates in PEM")
         }
     }
 
@@ -91,7 +91,7 @@ import Testing
             let arguments = ["pkey", "-in", files.leaf.keyPath, "-aes128", "-passout", "pass:1234", "-out", lockedKey]
             try await ProcessResult(running: "openssl", arguments).checked()
 
-            expectOne(errors(node(serving: "leaf", key: "locked"), in: files.folder), saying: "an unencrypted")
+            expectOne(errors(node(serving: "leaf", key: "locked"), in: files.folder), containing: "an unencrypted")
         }
     }
 

@@ -5,7 +5,7 @@ import Testing
 /// No input can crash or hang the reader, or leak unsafe text into an error message.
 @Suite struct HostileInputTests {
     private static let nested = String(repeating: "{a: ", count: 60) + "b" + String(repeating: "}", count: 60)
-    private static let keysOfKeys = String(repeating: "? ", count: 60) + "a\n"
+    private static let nestedKeys = String(repeating: "? ", count: 60) + "a\n"
 
     /// Add any input that has crashed or stalled the reader.
     private static let inputs: [String] = [
@@ -24,7 +24,7 @@ import Testing
 
         // These have keys that are not scalars.
         "? [a, b]\n: 1",
-        keysOfKeys + keysOfKeys,
+        nestedKeys + nestedKeys,
         "{ ? \(nested) , ? \(nested) }",
         "\(nested): 1\n\(nested): 1",
 

@@ -99,7 +99,7 @@ import Testing
         (cluster("redis://far"), "cannot reach"),
     ])
     func `risky settings are warnings`(yaml: String, warning: String) throws {
-        expectOne(try read(yaml).warnings, saying: warning)
+        expectOne(try read(yaml).warnings, containing: warning)
     }
 
     // MARK: Files
@@ -113,7 +113,7 @@ import Testing
             let configuration = try Configuration(file: file, environment: [:])
 
             #expect(configuration.apps[0].secret == Secret(secret))
-            expectOne(configuration.warnings, saying: "chmod")
+            expectOne(configuration.warnings, containing: "chmod")
         }
     }
 

@@ -49,6 +49,6 @@ import Testing
         ("h:6379", "does not start with redis://"),
     ])
     func `an invalid URL gets a specific error`(url: String, explanation: String) {
-        expectOne(errors(cluster(url)), saying: explanation)
+        expectOne(errors(cluster(url)), containing: explanation)
     }
 }

@@ -6,12 +6,12 @@ import Testing
 /// The documentation matches the configuration reader.
 @Suite struct ReferenceTests {
     /// The reference explains these once, not under each secret.
-    private static let keysOfASecret = ["file", "env", "value", "sha256"]
+    private static let secretKeys = ["file", "env", "value", "sha256"]
 
     @Test func `the reference lists every key that is read`() throws {
         let documented = try documentedKeys()
 
-        let undocumented = try keysThatAreRead().filter { key in
+        let undocumented = try supportedKeys().filter { key in
             let isSection = documented.contains { $0.hasPrefix(key + ".") || $0.hasPrefix(key + "[]") }
             return !isSection && !documented.contains(key)
         }
@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test func `every key in the reference is read`() throws {
-        let unread = try Set(documentedKeys()).subtracting(keysThatAreRead())
+        let unread = try Set(documentedKeys()).subtracting(supportedKeys())
 
         #expect(unread.isEmpty)
     }
@@ -40,7 +40,7 @@ import Testing
     }
 
     /// Sets each documented key in turn, so that the reader visits every section.
-    private func keysThatAreRead() throws -> Set<String> {
+    private func supportedKeys() throws -> Set<String> {
         var keys: Set<String> = []
         for documentedKey in try documentedKeys() {
             let text = yaml(setting: documentedKey, to: "x")
@@ -49,7 +49,7 @@ import Testing
 
             keys.formUnion(reader.knownVariables)
             for (section, knownKeys) in reader.knownKeys {
-                for key in knownKeys where !Self.keysOfASecret.contains(key) {
+                for key in knownKeys where !Self.secretKeys.contains(key) {
                     keys.insert(section.isEmpty ? key : "\(section).\(key)")
                 }
             }

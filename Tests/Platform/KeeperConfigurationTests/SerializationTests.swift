@@ -135,8 +135,8 @@ import Testing
     }
 
     private func keyPaths(in value: JSONValue, at path: String) -> [String] {
-        let inItems = (value.items ?? []).flatMap { keyPaths(in: $0, at: path + "[]") }
-        let inMembers = value.members.flatMap { keyPaths(in: $0.value, at: "\(path).\($0.key)") }
-        return [path] + inItems + inMembers
+        let itemPaths = (value.items ?? []).flatMap { keyPaths(in: $0, at: path + "[]") }
+        let memberPaths = value.members.flatMap { keyPaths(in: $0.value, at: "\(path).\($0.key)") }
+        return [path] + itemPaths + memberPaths
     }
 }

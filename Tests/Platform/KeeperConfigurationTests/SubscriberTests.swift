@@ -38,8 +38,8 @@ import Testing
         ("{ id: a, client: a }, { id: b, client: a }", "[1].client"),
         ("{ id: a, url: 'http://a', replies: true }, { id: b, url: 'http://b', replies: only }", "[1].replies"),
     ])
-    func `an error is reported with its key path`(subscribers: String, place: String) {
-        #expect(errors(yaml(subscribers)).map(\.keyPath) == ["apps[0].callback.subscribers" + place])
+    func `an error is reported with its key path`(subscribers: String, keyPath: String) {
+        #expect(errors(yaml(subscribers)).map(\.keyPath) == ["apps[0].callback.subscribers" + keyPath])
     }
 
     @Test(arguments: [

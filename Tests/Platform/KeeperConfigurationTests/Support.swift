@@ -31,7 +31,7 @@ func errors(_ yaml: String, _ variables: [String: String] = [:], in folder: Stri
 }
 
 /// Expects exactly one problem, whose English text contains `text`.
-func expectOne(_ problems: [Problem], saying text: String, sourceLocation: SourceLocation = #_sourceLocation) {
+func expectOne(_ problems: [Problem], containing text: String, sourceLocation: SourceLocation = #_sourceLocation) {
     #expect(problems.count == 1, "\(problems)", sourceLocation: sourceLocation)
     #expect(problems.first?.description.contains(text) == true, "\(problems)", sourceLocation: sourceLocation)
 }

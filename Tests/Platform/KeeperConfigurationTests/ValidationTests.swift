@@ -48,7 +48,7 @@ import Testing
         ("alarms: { webhook: { value: 'https://h' }, secret: { env: S } }", "dingtalk"),
     ])
     func `an error in a section is reported once`(yaml: String, explanation: String) {
-        expectOne(errors(yaml), saying: explanation)
+        expectOne(errors(yaml), containing: explanation)
     }
 
     @Test(arguments: [
@@ -71,7 +71,7 @@ import Testing
         ("apps: [{ appid: wx\u{212A}, secret: { env: S } }]", "letters"),
     ])
     func `an error in an app is reported once`(yaml: String, explanation: String) {
-        expectOne(errors(yaml), saying: explanation)
+        expectOne(errors(yaml), containing: explanation)
     }
 
     @Test(arguments: [
@@ -81,7 +81,7 @@ import Testing
         ("{ file: /dev/zero }", "too large"),
     ])
     func `an error in a secret is reported once`(secret: String, explanation: String) {
-        expectOne(errors("apps: [{ appid: wx2, secret: \(secret) }]"), saying: explanation)
+        expectOne(errors("apps: [{ appid: wx2, secret: \(secret) }]"), containing: explanation)
     }
 
     @Test(arguments: [
@@ -95,7 +95,7 @@ import Testing
         ("clients: [{ id: a, key: { env: S, until: 2027-02-30 }, apps: all }]", "a date"),
     ])
     func `an error in a client is reported once`(yaml: String, explanation: String) {
-        expectOne(errors(yaml), saying: explanation)
+        expectOne(errors(yaml), containing: explanation)
     }
 
     @Test(arguments: [
@@ -111,7 +111,7 @@ import Testing
         ("clients: [{ id: a, key: { env: S, until: }, apps: all }]", "a date"),
     ])
     func `a blank value does not lift a restriction`(yaml: String, explanation: String) {
-        expectOne(errors(yaml), saying: explanation)
+        expectOne(errors(yaml), containing: explanation)
     }
 
     @Test(arguments: [
@@ -125,7 +125,7 @@ import Testing
     func `full-width and invisible characters are reported`(yaml: String, character: String) {
         let found = errors(yaml).filter { $0.description.contains("full-width") }
 
-        expectOne(found, saying: character)
+        expectOne(found, containing: character)
         #expect(found.first?.line == 2)
     }
 }

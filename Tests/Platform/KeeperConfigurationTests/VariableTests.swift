@@ -68,6 +68,6 @@ import Testing
 
         let configuration = try read("node: { id: '${WXKEEPER_MINE}' }", variables)
 
-        expectOne(configuration.warnings, saying: "mean WXKEEPER_REDIS?")
+        expectOne(configuration.warnings, containing: "mean WXKEEPER_REDIS?")
     }
 }

@@ -15,7 +15,7 @@ private let apps = [
     SimulatedApp(id: "hr", secret: secret, corporation: "ww1"),
 ]
 private let closedPort = "http://127.0.0.1:1"
-private var later: ContinuousClock.Instant { .now + .seconds(60) }
+private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
 
 @Suite(.serialized) struct WeChatAPITests {
     // MARK: Fetching
@@ -27,14 +27,14 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
 
         try await SimulatorServer.run(apps: apps) { wechat in
             let api = try makeAPI(wechat.url)
-            guard case .issued(let token, _) = await api.fetch(app, kind, before: later) else {
+            guard case .issued(let token, _) = await api.fetch(app, kind, before: distantDeadline) else {
                 throw LabError("no token")
             }
             #expect(wechat.calls.last?.isRotating == kind.rotates)
-            #expect(await api.probe(app, token, before: later) == .alive)
+            #expect(await api.probe(app, token, before: distantDeadline) == .alive)
 
             for type in ticketTypes {
-                let outcome = await api.fetch(app, .ticket(type, with: token), before: later)
+                let outcome = await api.fetch(app, .ticket(type, with: token), before: distantDeadline)
                 let ticket = try #require(wechat.ticket(of: app.id.rawValue, type: type))
                 #expect(outcome == .issued(token: Token(ticket), lifetime: .seconds(7200)))
             }
@@ -136,7 +136,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
 
     @Test func `the password of a malformed proxy is never quoted`() async throws {
         let api = try makeAPI(closedPort, proxy: "http://me:hunter22@a:b")
-        let outcome = String(describing: await api.fetch(shop, .classic, before: later))
+        let outcome = String(describing: await api.fetch(shop, .classic, before: distantDeadline))
 
         #expect(outcome.contains("notSent"))
         #expect(!outcome.contains("hunter22"))
@@ -211,7 +211,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
     private func rejection(errcode: Int, errmsg: String) async throws -> Rejection {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.body(#"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"#), endpoint: .token))
-            let outcome = try await makeAPI(wechat.url).fetch(shop, .classic, before: later)
+            let outcome = try await makeAPI(wechat.url).fetch(shop, .classic, before: distantDeadline)
             guard case .rejected(let rejection) = outcome else { throw LabError("not refused: \(outcome)") }
             return rejection
         }
@@ -220,7 +220,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
     private func probe(respondingWith errcode: Int) async throws -> ProbeOutcome {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.error(errcode), endpoint: .domainIP))
-            return try await makeAPI(wechat.url).probe(shop, Token("token"), before: later)
+            return try await makeAPI(wechat.url).probe(shop, Token("token"), before: distantDeadline)
         }
     }
 }
@@ -236,7 +236,7 @@ private enum Rotation: Equatable {
 
 extension WeChatAPI {
     /// Asks for a classic token, which replaces the current one.
-    fileprivate func rotate(before deadline: ContinuousClock.Instant = later) async -> Rotation {
+    fileprivate func rotate(before deadline: ContinuousClock.Instant = distantDeadline) async -> Rotation {
         switch await fetch(shop, .classic, before: deadline) {
         case .issued: .issued
         case .rejected: .rejected

@@ -121,16 +121,16 @@ extension EmbeddedConnection {
         typealias InboundIn = HTTPServerRequestPart
 
         private(set) var targets: [String] = []
-        private(set) var bodyPieces: [[UInt8]] = []
+        private(set) var bodyChunks: [[UInt8]] = []
         private(set) var completeRequestCount = 0
         private(set) var hasError = false
 
-        var body: String { String(decoding: bodyPieces.joined(), as: UTF8.self) }
+        var body: String { String(decoding: bodyChunks.joined(), as: UTF8.self) }
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             switch Self.unwrapInboundIn(data) {
             case .head(let head): targets.append(head.uri)
-            case .body(let bytes): bodyPieces.append(Array(buffer: bytes))
+            case .body(let bytes): bodyChunks.append(Array(buffer: bytes))
             case .end: completeRequestCount += 1
             }
         }

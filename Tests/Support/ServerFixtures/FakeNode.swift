@@ -24,13 +24,13 @@ final class FakeNode: NodeAPI {
         var refreshRequests: [RefreshRequest] = []
         var stepDownOutcome = StepDownOutcome.noPeer
         /// The leader's response to a forwarded step-down, or nil to simulate a timeout.
-        var leadersOutcome: StepDownOutcome?
+        var forwardedOutcome: StepDownOutcome?
         var history = History()
         /// The clients that have forced a refresh.
         var operators: [String] = []
         var addressRejections: [AppID: FetchFailure] = [:]
         /// The event loop that last read `state`, or nil if it was read from another thread.
-        var readersEventLoop: (any EventLoop)?
+        var lastReadEventLoop: (any EventLoop)?
     }
 
     let keyring = Keyring(Secret("a cluster secret for tests"))
@@ -112,7 +112,7 @@ final class FakeNode: NodeAPI {
     }
 
     /// Makes every later report return the app's current token, marked as still valid.
-    func respondThatTokenIsStillValid(of id: String) {
+    func stubStillValidResponse(for id: String) {
         with { state in
             guard let credential = state.snapshot.credentials[CredentialID(parsing: id)]?.credential else { return }
             state.refreshResponse = .token(
@@ -139,7 +139,7 @@ final class FakeNode: NodeAPI {
     var snapshot: Snapshot { with { $0.snapshot } }
     var state: NodeState {
         with { state in
-            state.readersEventLoop = MultiThreadedEventLoopGroup.currentEventLoop
+            state.lastReadEventLoop = MultiThreadedEventLoopGroup.currentEventLoop
             return state.snapshot.node
         }
     }
@@ -192,7 +192,7 @@ final class FakeNode: NodeAPI {
     }
 
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
-        guard let outcome = with({ $0.leadersOutcome }) else { throw .forwardFailed(to: leader, error: "timed out") }
+        guard let outcome = with({ $0.forwardedOutcome }) else { throw .forwardFailed(to: leader, error: "timed out") }
         return outcome
     }
 

@@ -16,8 +16,8 @@ struct Reply: Sendable {
         let lines = head.split(separator: UInt8(ascii: "\n")).map { String(utf8: $0).trimmed }
         var reply = Reply(statusLine: lines[0], headers: Array(lines.dropFirst()))
 
-        let announcedLength = reply.header("Content-Length").flatMap { Int($0) } ?? 0
-        let length = hasBody ? announcedLength : 0
+        let contentLength = reply.header("Content-Length").flatMap { Int($0) } ?? 0
+        let length = hasBody ? contentLength : 0
         let rest = bytes[emptyLine.upperBound...]
         guard rest.count >= length else { return nil }
         reply.body = String(utf8: rest.prefix(length))

@@ -10,7 +10,7 @@ import TestSupport
 final class TestConnection: Sendable {
     enum Options {
         /// Reads everything, and closes when the server does.
-        case usual
+        case standard
         /// Keeps sending after the server half-closes, with a small send buffer.
         case uploading
         /// Reads only on demand, with a small receive buffer.
@@ -23,11 +23,15 @@ final class TestConnection: Sendable {
     /// - Parameters:
     ///   - certificate: the path of the server's certificate, or nil for plain HTTP.
     ///   - address: one of the loopback addresses.
-    init(port: Int, trusting certificate: String?, options: Options = .usual, from address: String? = nil) async throws
-    {
+    init(
+        port: Int,
+        trusting certificate: String?,
+        options: Options = .standard,
+        from address: String? = nil
+    ) async throws {
         var bootstrap = ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup).connectTimeout(.seconds(60))
         switch options {
-        case .usual:
+        case .standard:
             break
         case .uploading:
             bootstrap = bootstrap.channelOption(.allowRemoteHalfClosure, value: true)
@@ -77,7 +81,7 @@ final class TestConnection: Sendable {
     }
 
     /// Sends a request and returns its final response.
-    func ask(_ request: String) async throws -> Reply {
+    func send(_ request: String) async throws -> Reply {
         write(request)
         let first = try await reply(hasBody: !request.hasPrefix("HEAD"))
         return first.status == 100 ? try await reply() : first
@@ -85,14 +89,14 @@ final class TestConnection: Sendable {
 
     /// Returns the next response, or throws if the connection closes first.
     func reply(hasBody: Bool = true) async throws -> Reply {
-        guard let reply = try await replyUnlessClosed(hasBody: hasBody) else {
+        guard let reply = try await replyIfAny(hasBody: hasBody) else {
             throw LabError("the connection ended without a response")
         }
         return reply
     }
 
     /// Returns the next response, or nil if the connection closes first.
-    func replyUnlessClosed(hasBody: Bool = true) async throws -> Reply? {
+    func replyIfAny(hasBody: Bool = true) async throws -> Reply? {
         var reply: Reply?
         try await eventually("a response arrives", every: .milliseconds(2)) {
             // Check this before the buffer, or we could miss bytes that arrive just before the close.

@@ -11,7 +11,7 @@ extension TestServer {
     }
 
     /// Simulates a fetch that failed because WeChat rejected this node's address.
-    func failFetch(of id: String, losingToken: Bool, address: String = "203.0.113.7") {
+    func failFetch(for id: String, losingToken: Bool, address: String = "203.0.113.7") {
         var error = WeChatError(.addressRejected, errcode: 40_164, app: AppID(id))
         error.address = Excerpt(address)
         error.requestID = Excerpt(id)

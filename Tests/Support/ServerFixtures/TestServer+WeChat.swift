@@ -53,7 +53,7 @@ extension TestServer {
     }
 
     /// Runs `body` with an upstream that sends `response` on every new connection, and never reads or closes.
-    static func withDeafWeChat(
+    static func withStalledWeChat(
         sending response: String,
         fallback: String = "http://127.0.0.1:1",
         limits: ConnectionLimits = ConnectionLimits(),
@@ -126,7 +126,7 @@ extension TestServer {
     }
 
     /// Fetches a pass for `wx1`, with a key that ends in a newline as it does when it is read from a file.
-    func pass(of client: String = "bot") async throws -> String {
+    func pass(for client: String = "bot") async throws -> String {
         let reply = try await get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=\(client)-key%0A")
         return try #require(reply["access_token"])
     }

@@ -83,11 +83,11 @@ struct TestServer: Sendable {
 
     /// Sends raw text on a new connection.
     func send(_ request: String) async throws -> Reply {
-        try await connect().ask(request)
+        try await connect().send(request)
     }
 
     func connect(
-        as options: TestConnection.Options = .usual,
+        as options: TestConnection.Options = .standard,
         from address: String? = nil
     ) async throws -> TestConnection {
         try await TestConnection(port: port, trusting: certificate, options: options, from: address)
@@ -129,7 +129,7 @@ extension ConnectionLimits {
 
 extension TestServer {
     /// Uses up a client's reads for the next hour, so that a test does not depend on the machine's speed.
-    func useUpReads(of id: String) throws {
+    func exhaustReadLimit(for id: String) throws {
         let client = try #require(server.resources.directory.value.client(id: id))
         _ = server.resources.limiter.tryToAdmit(client, .reads, at: .now + .seconds(3600))
     }

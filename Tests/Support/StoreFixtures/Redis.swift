@@ -60,7 +60,7 @@ func inspect(_ endpoint: RedisEndpoint, hasMirrors: Bool = false) async throws -
 }
 
 /// The `ACL SETUSER` command that the documentation gives for this user.
-func documentedACL(of user: String) throws -> RedisCommand {
+func documentedACL(for user: String) throws -> RedisCommand {
     let lines = try readFile(repositoryPath + "/docs/redis.md").split(separator: "\n")
     let command = lines.filter { $0.hasPrefix("ACL SETUSER \(user) ") }.joined()
     return command.replacing("{prod}", with: "{test}").components(separatedBy: " ")

@@ -11,10 +11,10 @@ package final class LogRecorder: Sendable {
     package var lines: [String] { written.withLock { $0 } }
 
     /// A logger that writes here.
-    package var logger: Logger { Logger(label: "test") { _ in Handler(book: self) } }
+    package var logger: Logger { Logger(label: "test") { _ in Handler(recorder: self) } }
 
     private struct Handler: LogHandler {
-        let book: LogRecorder
+        let recorder: LogRecorder
         var metadata: Logger.Metadata = [:]
         var logLevel = Logger.Level.trace
 
@@ -24,10 +24,10 @@ package final class LogRecorder: Sendable {
         }
 
         func log(event: LogEvent) {
-            let allMetadata = metadata.merging(event.metadata ?? [:]) { _, ofEvent in ofEvent }
+            let allMetadata = metadata.merging(event.metadata ?? [:]) { _, new in new }
             let fields = allMetadata.map { key, value in " \(key)=\(value)" }.sorted()
             let line = "\(event.level) \(event.message)" + fields.joined()
-            book.written.withLock { $0.append(line) }
+            recorder.written.withLock { $0.append(line) }
         }
     }
 }

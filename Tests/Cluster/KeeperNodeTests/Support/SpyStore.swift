@@ -14,7 +14,7 @@ final class SpyStore: Store {
         var holdsHistoryReads = false
         var historyReads = 0
         /// Runs just before a `begin` command reaches the store.
-        var onAnnouncement: (@Sendable () async -> Void)?
+        var onBegin: (@Sendable () async -> Void)?
         /// The results of announced calls.
         var storedCredentials: [Credential] = []
         /// The tokens by their keys in Redis.
@@ -43,7 +43,7 @@ final class SpyStore: Store {
         if state.isDown { throw .timedOut }
 
         if case .begin = command {
-            await state.onAnnouncement?()
+            await state.onBegin?()
         }
         if case .store(let result) = command {
             update { $0.storedCredentials.append(result.credential) }

@@ -75,7 +75,7 @@ extension StoreTests {
         }
 
         @Test func `the documented ACL allows every command in the traffic script`() throws {
-            let acl = try documentedACL(of: "keeper")
+            let acl = try documentedACL(for: "keeper")
             for match in String(utf8: PackageResources.traffic_lua).matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
                 #expect(acl.contains("+" + match.command.lowercased()))
             }

@@ -50,8 +50,8 @@ import Testing
         try await TestServer.with(TestConfiguration.standard + expiredClient) { node in
             let connection = try await node.connect()
             for attempt in attempts {
-                #expect(try await connection.ask(http("GET /token?appid=wx1", key: "shop-key")).status == 200)
-                #expect(try await connection.ask(attempt.request).status == attempt.status, "\(attempt.request)")
+                #expect(try await connection.send(http("GET /token?appid=wx1", key: "shop-key")).status == 200)
+                #expect(try await connection.send(attempt.request).status == attempt.status, "\(attempt.request)")
             }
             #expect(node.server.resources.log.rejectionCounts == [401: 4, 403: 5, 429: 0])
             #expect(node.logLineCount(containing: "code=key-unknown") == 1)
@@ -108,7 +108,7 @@ import Testing
             for (hops, isAllowed) in isAllowedByHops {
                 for target in targets {
                     let request = http("GET \(target)", key: "near-key", ["X-Forwarded-For: \(hops)"])
-                    let isServed = try await connection.ask(request)["access_token"] != nil
+                    let isServed = try await connection.send(request)["access_token"] != nil
                     #expect(isServed == (isAllowed && isProxyTrusted), "\(hops)")
                 }
             }
@@ -118,12 +118,12 @@ import Testing
     @Test func `a reload applies to open connections`() async throws {
         try await TestServer.with { node in
             let connection = try await node.connect()
-            #expect(try await connection.ask(Requests.read).status == 200)
+            #expect(try await connection.send(Requests.read).status == 200)
 
             let yaml = TestConfiguration.apps + TestConfiguration.client("new", "apps: [wx1]")
             try node.fake.reload(Configuration(yaml: yaml))
-            #expect(try await connection.ask(Requests.read).status == 401)
-            #expect(try await connection.ask(http("GET /token", key: "new-key")).status == 200)
+            #expect(try await connection.send(Requests.read).status == 401)
+            #expect(try await connection.send(http("GET /token", key: "new-key")).status == 200)
         }
     }
 }

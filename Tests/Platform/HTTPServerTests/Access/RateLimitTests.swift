@@ -31,7 +31,7 @@ import Testing
     @Test func `the read limit applies to every token endpoint`() async throws {
         let form = "grant_type=client_credential&appid=wx1&secret=slow-key"
         let json = #"{"grant_type":"client_credential","appid":"wx1","secret":"slow-key"}"#
-        let ownRequests = [
+        let nativeRequests = [
             http("GET /token?appid=wx1", key: "slow-key"),
             http("GET //token?appid=wx1", key: "slow-key"),
             http("GET /ticket?appid=wx1&type=jsapi", key: "slow-key"),
@@ -46,8 +46,8 @@ import Testing
         ]
         let slow = TestConfiguration.client("slow", "apps: [wx1, hr], limits: { reads: 1/s }")
         try await TestServer.with(TestConfiguration.apps + slow) { node in
-            try node.useUpReads(of: "slow")
-            for request in ownRequests {
+            try node.exhaustReadLimit(for: "slow")
+            for request in nativeRequests {
                 #expect(try await node.send(request).status == 429, "\(request)")
             }
             for request in dropInRequests {

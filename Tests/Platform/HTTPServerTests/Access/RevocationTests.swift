@@ -31,7 +31,7 @@ import Testing
             let connection = try await node.begin(target)
 
             node.changeClients { $0.keys = [] }
-            let reply = try await connection.ask(chunk(body) + chunk(""))
+            let reply = try await connection.send(chunk(body) + chunk(""))
 
             // On a busy machine the key may be revoked before routing, and an unknown `secret` gets 40125.
             #expect([errcode, 40125].contains(reply.errcode))
@@ -45,18 +45,19 @@ import Testing
         try await TestServer.withScriptedWeChat(clients: Self.clients) { node, _ in
             let connection = try await node.begin("/token/refresh")
 
-            let elsewhere = try Configuration(yaml: TestConfiguration.apps + TestConfiguration.gatewayClients).clients[
-                2
-            ]
+            let remoteClient = try Configuration(yaml: TestConfiguration.apps + TestConfiguration.gatewayClients)
+                .clients[
+                    2
+                ]
             node.changeClients { client in
                 switch setting {
                 case "rights": client.permissions = [.observe]
                 case "apps": client.apps = []
-                default: client.networks = elsewhere.networks
+                default: client.networks = remoteClient.networks
                 }
             }
 
-            #expect(try await connection.ask(chunk(#"{"access_token":"old"}"#) + chunk("")).status == 403)
+            #expect(try await connection.send(chunk(#"{"access_token":"old"}"#) + chunk("")).status == 403)
         }
     }
 
@@ -66,7 +67,7 @@ import Testing
 
             node.changeClients { $0.apps = nil }
 
-            #expect(try await connection.ask(chunk(#"{"access_token":"old"}"#) + chunk("")).status == 200)
+            #expect(try await connection.send(chunk(#"{"access_token":"old"}"#) + chunk("")).status == 200)
         }
     }
 

@@ -26,10 +26,10 @@ import Testing
         // Warm up, since the first request triggers lazy initialization.
         _ = try await node.get("/token")
         let wrongKeys = String(repeating: http("GET /token", key: fill(64, with: "k")), count: 50)
-        let costOfWrongKeys = try await cost(of: wrongKeys, at: node)
+        let wrongKeyCost = try await cost(of: wrongKeys, at: node)
 
         for request in hostileHeaders + hostileTargets + hostileBodies {
-            var baseline = costOfWrongKeys
+            var baseline = wrongKeyCost
             // A debug build is slow enough to hide quadratic work, so marks are also compared with letters.
             if !request.isASCII {
                 let letters = request.utf8.map { $0 < 0x80 ? $0 : UInt8(ascii: "a") }

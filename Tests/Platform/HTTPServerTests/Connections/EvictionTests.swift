@@ -23,7 +23,7 @@ import Testing
             var uploads: [TestConnection] = []
             for _ in 0..<30 {
                 let upload = try await node.connect(as: .uploading)
-                #expect(try await upload.ask(rejectedUpload + "x").errcode == 48001)
+                #expect(try await upload.send(rejectedUpload + "x").errcode == 48001)
                 uploads.append(upload)
             }
             #expect(node.server.resources.connections.count <= 8)
@@ -40,13 +40,13 @@ import Testing
     @Test func `other clients are served while one client and a connection flood fill the table`() async throws {
         try await TestServer.with(limits: .connections(32)) { node in
             // These two are the oldest, so a plain LRU policy would close them first.
-            let quietClient = try await node.connect()
-            #expect(try await quietClient.ask(Requests.read).status == 200)
+            let idleClient = try await node.connect()
+            #expect(try await idleClient.send(Requests.read).status == 200)
             let otherAddress = try await node.connect(from: "127.0.0.2")
 
             let greedy = try await node.connect(times: 28)
             for connection in greedy {
-                _ = try await connection.ask(http("GET /token", key: "watcher-key"))
+                _ = try await connection.send(http("GET /token", key: "watcher-key"))
             }
             var flood = try await node.connect(times: 100)
             let newcomer = try await node.connect()
@@ -54,9 +54,9 @@ import Testing
             // Connections are accepted in order, so the server has now seen the whole flood.
             _ = try await node.get("/livez")
 
-            #expect(try await newcomer.ask(http("GET /token", key: "corp-key")).status == 200)
-            #expect(try await quietClient.ask(Requests.read).status == 200)
-            #expect(try await otherAddress.ask(http("GET /livez")).status == 200)
+            #expect(try await newcomer.send(http("GET /token", key: "corp-key")).status == 200)
+            #expect(try await idleClient.send(Requests.read).status == 200)
+            #expect(try await otherAddress.send(http("GET /livez")).status == 200)
             extendLifetime(greedy)
             extendLifetime(flood)
         }
@@ -66,7 +66,7 @@ import Testing
     func `unauthenticated connections are evicted before a client's`(unfinishedRequest: String) async throws {
         try await TestServer.with(limits: .connections(16)) { node in
             let client = try await node.connect()
-            #expect(try await client.ask(Requests.read).status == 200)
+            #expect(try await client.send(Requests.read).status == 200)
 
             var flood: [TestConnection] = []
             for _ in 0..<40 {
@@ -76,7 +76,7 @@ import Testing
             }
             try await eventually("the flood is evicted") { flood.count(where: \.isOpen) < 16 }
 
-            #expect(try await client.ask(Requests.read).status == 200)
+            #expect(try await client.send(Requests.read).status == 200)
             #expect(try await node.get("/livez").status == 200)
         }
     }
@@ -86,7 +86,7 @@ import Testing
             var connections: [TestConnection] = []
             for _ in 0..<20 {
                 let connection = try await node.connect()
-                #expect(try await connection.ask(Requests.read).status == 200)
+                #expect(try await connection.send(Requests.read).status == 200)
                 connections.append(connection)
             }
             try await connections[0].waitUntilClosed()
@@ -124,9 +124,9 @@ import Testing
         limits.transfer = .seconds(3600)
 
         try await TestServer.with(limits: limits) { node in
-            let usual = try await node.connect(times: 8)
+            let small = try await node.connect(times: 8)
             let large = try await node.connect(times: 16)
-            for connection in usual {
+            for connection in small {
                 connection.write(http("POST /login", ["Content-Length: 100"]))
             }
             for connection in large {
@@ -134,7 +134,7 @@ import Testing
             }
 
             try await eventually("the surplus is closed") { large.count(where: \.isOpen) <= 8 }
-            #expect(usual.allSatisfy { $0.isOpen })
+            #expect(small.allSatisfy { $0.isOpen })
         }
     }
 

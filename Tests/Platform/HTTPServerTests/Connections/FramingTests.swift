@@ -31,10 +31,10 @@ import Testing
         ]
         let lengths = ["5", "05", "+5", "0x5", "5,5", "5 5", "18446744073709551621", ""]
         var bodiesByHeader: [String: String] = [:]
-        for header in Self.spellings(ofHeader: "Transfer-Encoding", values: encodings) {
+        for header in Self.variants(ofHeader: "Transfer-Encoding", values: encodings) {
             bodiesByHeader[header] = chunk("hello") + chunk("")
         }
-        for header in Self.spellings(ofHeader: "Content-Length", values: lengths) {
+        for header in Self.variants(ofHeader: "Content-Length", values: lengths) {
             bodiesByHeader[header] = "hello"
         }
 
@@ -53,7 +53,7 @@ import Testing
     }
 
     /// Each value with every kind of white space before the colon, after it, and at the end.
-    private static func spellings(ofHeader name: String, values: [String]) -> [String] {
+    private static func variants(ofHeader name: String, values: [String]) -> [String] {
         var headers: [String] = []
         for value in values {
             for space in ["", " ", "\t", " \t", "\t ", "\r\n ", "\r\n\t", "\u{B}", "\u{C}", "\u{7F}", "\u{A0}"] {
@@ -84,7 +84,7 @@ import Testing
                 caller.send(String(repeating: chunk("\r\n"), count: 500))
             }
             #expect(caller.router.body == String(repeating: "\r\n", count: 5000))
-            #expect(caller.router.bodyPieces.count == 10)
+            #expect(caller.router.bodyChunks.count == 10)
         }
     }
 
@@ -98,7 +98,7 @@ import Testing
 
             #expect(caller.isOpen)
             #expect(caller.socket.wantsInput)
-            #expect(caller.router.bodyPieces.isEmpty)
+            #expect(caller.router.bodyChunks.isEmpty)
         }
     }
 
@@ -155,21 +155,21 @@ import Testing
             let client = try await node.connect()
             client.write(http(upload + "bot-key", headers))
             #expect(try await client.reply().status == 100)
-            #expect(try await client.ask(file).body.contains(Crypto.sha256(file.utf8).hex))
+            #expect(try await client.send(file).body.contains(Crypto.sha256(file.utf8).hex))
         }
     }
 
     @Test(arguments: [true, false])
-    func `an HTTP 1.0 client gets an unchunked download and can detect truncation`(isWhole: Bool) async throws {
+    func `an HTTP 1.0 client gets an unchunked download and can detect truncation`(isComplete: Bool) async throws {
         let file = String(repeating: "x", count: 1 << 20)
-        let response = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk(file) + (isWhole ? chunk("") : "")
+        let response = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk(file) + (isComplete ? chunk("") : "")
         try await TestServer.withScriptedWeChat(responding: { _ in response }) { node, _ in
             let connection = try await node.connect()
             connection.write("GET /cgi-bin/media/get?access_token=bot-key HTTP/1.0\r\n\r\n")
             try await connection.waitUntilClosed()
 
-            #expect(connection.hasFailed == !isWhole)
-            guard isWhole else { return }
+            #expect(connection.hasFailed == !isComplete)
+            guard isComplete else { return }
             #expect(try await connection.reply().header("Transfer-Encoding") == nil)
             #expect(connection.unreadText.utf8.count == file.utf8.count)
         }

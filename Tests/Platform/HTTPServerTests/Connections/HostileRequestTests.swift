@@ -96,19 +96,19 @@ import Testing
     }
 
     @Test(arguments: [3, 100_000])
-    func `an unusual request is framed correctly, however it is fragmented`(pieceSize: Int) async throws {
+    func `an unusual request is framed correctly, however it is fragmented`(fragmentSize: Int) async throws {
         try await TestServer.with { node in
             for sample in Self.keepAliveSamples {
                 let connection = try await node.connect()
                 var bytes = ByteBuffer(string: sample.request)
-                while let piece = bytes.readSlice(length: pieceSize) {
-                    try await connection.channel.writeAndFlush(piece)
+                while let fragment = bytes.readSlice(length: fragmentSize) {
+                    try await connection.channel.writeAndFlush(fragment)
                 }
                 try await connection.channel.writeAndFlush(bytes)
 
                 let reply = try await connection.reply(hasBody: sample.hasResponseBody)
                 #expect(reply.status == sample.status, sample.label)
-                let next = try await connection.ask(Self.nextRequest)
+                let next = try await connection.send(Self.nextRequest)
                 #expect(next.status == 200, sample.label)
                 #expect(next["appid"] == "hr", sample.label)
             }
@@ -119,10 +119,10 @@ import Testing
         try await TestServer.with { node in
             for sample in Self.closingSamples {
                 let connection = try await node.connect()
-                let reply = try await connection.ask(sample.request + Self.nextRequest)
+                let reply = try await connection.send(sample.request + Self.nextRequest)
                 #expect(reply.status == sample.status, sample.label)
                 try #require(reply.header("Connection") == "close", sample.label)
-                #expect(try await connection.replyUnlessClosed() == nil, sample.label)
+                #expect(try await connection.replyIfAny() == nil, sample.label)
             }
         }
     }
@@ -139,7 +139,7 @@ import Testing
             let first = try await connection.reply()
             #expect(first["refreshed"] == "false")
             #expect(first.header("Connection") == "close")
-            #expect(try await connection.replyUnlessClosed() == nil)
+            #expect(try await connection.replyIfAny() == nil)
         }
     }
 
@@ -153,7 +153,7 @@ import Testing
             for _ in 0..<3 {
                 let connection = try await node.connect()
                 connection.write(start)
-                #expect(try await connection.replyUnlessClosed() == nil)
+                #expect(try await connection.replyIfAny() == nil)
             }
             let lines = node.log.lines.filter { $0.contains(advice) }
             try #require(lines.count == 1)

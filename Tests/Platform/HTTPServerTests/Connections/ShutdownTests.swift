@@ -20,7 +20,7 @@ import Testing
     @Test func `a shutdown closes idle connections, and finishes requests`() async throws {
         try await TestServer.with { node in
             let idle = try await node.connect()
-            #expect(try await idle.ask(Requests.read).status == 200)
+            #expect(try await idle.send(Requests.read).status == 200)
             node.fake.holdRefreshes()
             let busy = try await node.connect()
             busy.write(Requests.report)
@@ -64,7 +64,7 @@ import Testing
 
     @Test func `a call that is still uploading survives eviction and delays shutdown`() async throws {
         let response = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"
-        try await TestServer.withDeafWeChat(sending: response, limits: .connections(4)) { node in
+        try await TestServer.withStalledWeChat(sending: response, limits: .connections(4)) { node in
             let call = try await node.connect()
             call.write(http("POST \(TestServer.messageTarget)", ["Content-Length: 2"]))
             try await eventually("the call begins") { node.server.gateway.callsInFlight == 1 }
@@ -77,7 +77,7 @@ import Testing
             }
             // Without a call, a shutdown would be over after two seconds.
             try await Task.sleep(for: .seconds(2.5))
-            #expect(try await call.ask("{}").body == "{}")
+            #expect(try await call.send("{}").body == "{}")
             #expect(try await callsLeftAtShutdown.value == 0)
         }
     }

@@ -23,7 +23,7 @@ import TokenAPI
             }
         }
 
-        func takenSlots(at node: TestServer) -> Int {
+        func usedSlots(at node: TestServer) -> Int {
             switch self {
             case .gateway: node.server.gateway.callsInFlight
             case .status: node.server.resources.renderQueue.slots.count
@@ -39,11 +39,11 @@ import TokenAPI
         try await withUnread(response, limits: limits) { node, connection in
             // The router has finished by now. Pause to catch a slot that is wrongly released at this point.
             try await Task.sleep(for: .milliseconds(200))
-            #expect(response.takenSlots(at: node) == 1)
+            #expect(response.usedSlots(at: node) == 1)
 
             try await connection.channel.setOption(.autoRead, value: true).get()
             #expect(try await connection.reply().status == 200)
-            try await eventually("the slot is free") { response.takenSlots(at: node) == 0 }
+            try await eventually("the slot is free") { response.usedSlots(at: node) == 0 }
         }
     }
 
@@ -55,7 +55,7 @@ import TokenAPI
             try await eventually("the server gives up", within: .seconds(20)) {
                 node.server.resources.connections.count == 0
             }
-            try await eventually("the slot is free", within: .seconds(20)) { response.takenSlots(at: node) == 0 }
+            try await eventually("the slot is free", within: .seconds(20)) { response.usedSlots(at: node) == 0 }
         }
     }
 
@@ -129,7 +129,7 @@ import TokenAPI
     @Test func `a client can finish sending a malformed upload that the router also rejects`() async throws {
         try await TestServer.with { node in
             let connection = try await node.connect(as: .uploading)
-            let reply = try await connection.ask(http("POST /token/refresh", [Requests.chunked]) + "no chunk\r\n")
+            let reply = try await connection.send(http("POST /token/refresh", [Requests.chunked]) + "no chunk\r\n")
             #expect(reply.status == 400)
             try await eventually("the router rejects it") { node.server.resources.log.rejectionCounts[401] == 1 }
             try await connection.writeAll(String(repeating: "x", count: 2 << 20))

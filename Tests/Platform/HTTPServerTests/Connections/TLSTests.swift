@@ -56,18 +56,18 @@ import Testing
             let page = String(repeating: "x", count: 1 << 20)
             caller.respond(page)
 
-            let isWhole = try caller.exchangeBytes(with: client).utf8.reversed().starts(with: page.utf8)
-            #expect(isWhole)
+            let isComplete = try caller.exchangeBytes(with: client).utf8.reversed().starts(with: page.utf8)
+            #expect(isComplete)
             // NIOSSL keeps the buffer that it has last written.
             #expect(caller.socket.largestBufferCapacity <= 32 << 10)
         }
     }
 
     @Test func `an oversized handshake closes the connection`() async throws {
-        let startOfHelloWith128KB = "\u{16}\u{3}\u{1}\0\u{4}\u{1}\u{2}\0\0"
+        let oversizedHelloPrefix = "\u{16}\u{3}\u{1}\0\u{4}\u{1}\u{2}\0\0"
         try await withCertificate { certificate in
             try EmbeddedConnection.with(TestConfiguration.standard(with: certificate)) { caller in
-                caller.send(startOfHelloWith128KB)
+                caller.send(oversizedHelloPrefix)
                 caller.wait(.seconds(1))
                 #expect(!caller.isOpen)
             }
@@ -103,14 +103,14 @@ import Testing
     @Test func `a reload changes the certificate, and keeps connections`() async throws {
         try await TestServer.with(over: .tls) { node in
             let older = try await node.connect()
-            #expect(try await older.ask(http("GET /openapi.yaml")).status == 200)
+            #expect(try await older.send(http("GET /openapi.yaml")).status == 200)
 
             try await withCertificate { renewed in
                 let configuration = try Configuration(yaml: TestConfiguration.standard(with: renewed))
                 try node.server.http.renewTLS(#require(configuration.node.tls))
                 let newer = try await TestConnection(port: node.port, trusting: renewed.path)
-                #expect(try await newer.ask(Requests.read).status == 200)
-                #expect(try await older.ask(Requests.read).status == 200)
+                #expect(try await newer.send(Requests.read).status == 200)
+                #expect(try await older.send(Requests.read).status == 200)
             }
         }
     }
@@ -119,7 +119,7 @@ import Testing
         try await TestServer.with(over: .tls) { node in
             let connection = try await TestConnection(port: node.port, trusting: nil)
             connection.write(Requests.read)
-            #expect(try await connection.replyUnlessClosed() == nil)
+            #expect(try await connection.replyIfAny() == nil)
             #expect(node.logLineCount(containing: "use https://") == 1)
         }
     }

@@ -54,7 +54,7 @@ import Testing
         try EmbeddedConnection.with { caller in
             caller.send(upload)
             try caller.connection.keepOpen(holding: nil)
-            caller.drip(times: 100, every: .seconds(20))
+            caller.trickle(times: 100, every: .seconds(20))
             #expect(caller.isOpen)
 
             caller.wait(.seconds(120))
@@ -69,7 +69,7 @@ import Testing
             caller.respond()
             #expect(caller.socket.isOutputClosed)
 
-            caller.drip(times: 100, every: .seconds(20))
+            caller.trickle(times: 100, every: .seconds(20))
             caller.expectToClose(after: limits.transfer)
         }
     }
@@ -156,7 +156,7 @@ extension EmbeddedConnection {
         #expect(!isOpen, "not closed in time", sourceLocation: sourceLocation)
     }
 
-    fileprivate func drip(times count: Int, every interval: TimeAmount) {
+    fileprivate func trickle(times count: Int, every interval: TimeAmount) {
         for _ in 0..<count {
             wait(interval)
             send("x")
