@@ -60,7 +60,9 @@ extension FuzzTarget {
           - { id: shop, key: { env: S }, apps: [wx1], can: [read, call], from: [10.0.0.0/8] }
         """
 
-    /// The reply to a tick with one node, one change and one record, with a space for each line end.
+    /// A tick reply with one node, one change and one record.
+    ///
+    /// Spaces stand in for CRLFs.
     private static let tickSeed = """
         *4 :1000 +run +replication \
         *8 :1 :2 $1 7 +holder *1 *3 +a :5 +member *1 +wx1#jsapi :9 *1 *6 :5 +credential $-1 :1 :5805 :1

@@ -13,7 +13,9 @@ import WeChatAPI
 @testable import KeeperStore
 @testable import RedisClient
 
-/// A parser of untrusted input, which must never crash, hang or run out of memory.
+/// A parser that handles untrusted input.
+///
+/// It must never crash, hang or run out of memory.
 enum FuzzTarget: String, CaseIterable {
     case parameters
     case gatewayTarget = "gateway-target"
@@ -27,7 +29,7 @@ enum FuzzTarget: String, CaseIterable {
 
     /// Parses `input`, and returns whether the parser accepted it.
     ///
-    /// It traps if the result breaks one of the parser's guarantees, because libFuzzer only notices crashes.
+    /// Traps if the result breaks one of the parser's guarantees, because libFuzzer only notices crashes.
     @discardableResult
     func run(_ input: [UInt8]) -> Bool {
         switch self {
@@ -81,7 +83,7 @@ enum FuzzTarget: String, CaseIterable {
         return Envelope.isWellFormed(input)
     }
 
-    /// Encrypts the input first, since random ciphertext would hardly ever get past the padding.
+    /// Encrypts the input first, since random ciphertext would hardly ever pass the padding check.
     private func decryptCallback(_ input: [UInt8]) -> Bool {
         guard let cipher = CallbackCipher(aesKey: Secret(String(repeating: "A", count: 43))) else { return false }
         _ = cipher.decrypt(String(utf8: input))

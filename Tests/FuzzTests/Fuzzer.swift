@@ -1,7 +1,7 @@
 #if FUZZING
     import FoundationEssentials
 
-    /// Writes the seeds of `FUZZ_TARGET` to the `FUZZ_CORPUS` folder, and runs libFuzzer on that target.
+    /// Writes the seeds for `FUZZ_TARGET` to the `FUZZ_CORPUS` folder, and runs libFuzzer on that target.
     ///
     /// All arguments are passed to libFuzzer. If no target is set, this lists the targets.
     @main enum Fuzzer {
@@ -13,7 +13,7 @@
                 print(FuzzTarget.allCases.map(\.rawValue).joined(separator: "\n"))
                 return
             }
-            guard let target else { fatalError("FUZZ_TARGET names no target; run without it to list them") }
+            guard let target else { fatalError("unknown FUZZ_TARGET; unset it to list the targets") }
 
             if let corpus = environment["FUZZ_CORPUS"] {
                 for (index, seed) in target.seeds.enumerated() {
@@ -23,7 +23,7 @@
 
             var argumentCount = CommandLine.argc
             var arguments = unsafe CommandLine.unsafeArgv
-            // SAFETY: These are the process's own arguments. libFuzzer ends the process when it has finished.
+            // SAFETY: These are the process's own arguments. libFuzzer exits the process when it finishes.
             _ = unsafe runDriver(&argumentCount, &arguments, testOneInput)
         }
     }

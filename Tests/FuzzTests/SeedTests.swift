@@ -2,7 +2,7 @@
     import Testing
 
     struct SeedTests {
-        /// Starting from a rejected seed, the fuzzer would explore little beyond the error handling.
+        /// If a seed were rejected, the fuzzer would mostly exercise error handling.
         @Test(arguments: FuzzTarget.allCases)
         func `every seed is accepted`(target: FuzzTarget) {
             for seed in target.seeds {

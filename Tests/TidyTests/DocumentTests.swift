@@ -1,9 +1,9 @@
 import Foundation
 import Testing
 
-/// The documents, and the paths that documents, scripts and comments mention.
+/// Checks the documentation, and any paths mentioned in docs, scripts and comments.
 struct DocumentTests {
-    /// Pages for contributors, and those that have both languages in one file.
+    /// Contributor docs and bilingual pages.
     private static let untranslatedPages: Set = [
         "architecture.md", "CHANGELOG.md", "CONTRIBUTING.md", "keys.md", "performance.md", "protocol.md", "SECURITY.md",
     ]
@@ -28,7 +28,7 @@ struct DocumentTests {
         #expect(unlinked.isEmpty)
     }
 
-    /// The sentences may differ freely, but not the headings, examples and table rows.
+    /// The prose can differ, but the sequence of headings, code blocks and table rows must match.
     @Test func `every user page has a Chinese translation with the same outline`() throws {
         for name in userPageNames {
             let english = name == "README.md" ? name : "docs/\(name)"
@@ -51,7 +51,7 @@ struct DocumentTests {
         let files = try pages + ["Makefile", "Package.swift"] + folders.flatMap { try Repository.files(in: $0) }
 
         for file in files {
-            // A name that begins with a dot, such as that of the .env file, is for the user to create.
+            // Skip dotfiles such as .env, which the user creates.
             let mentions = try Repository.text(of: file).captures(of: #"\b(deploy/\w[\w./-]*\w)"#)
             for path in mentions {
                 #expect(Repository.exists(path), "\(file) mentions \(path)")
@@ -63,7 +63,7 @@ struct DocumentTests {
         Set(pages.map(\.fileName)).subtracting(Self.untranslatedPages)
     }
 
-    /// The markers of a page's headings, code fences and table rows.
+    /// Returns the Markdown markers for a page's headings, code fences and table rows.
     private func outline(of page: String) throws -> [String] {
         try Repository.text(of: page).captures(of: #"^(##+ |```\w*|\|)"#)
     }
@@ -73,7 +73,7 @@ struct DocumentTests {
         try Repository.text(of: page).removingMatches(of: "(?s)```.*?```")
     }
 
-    /// A page's links into the repository, as paths from its root, each with its `#anchor` if it has one.
+    /// Returns a page's internal links as paths relative to the repository root, including any `#anchor`.
     private func links(on page: String) throws -> [String] {
         try prose(of: page).captures(of: #"\]\(([^():\s]+)\)"#).map { resolve($0, on: page) }
     }
@@ -105,7 +105,7 @@ struct DocumentTests {
         return headings.map(anchor).contains(parts[1])
     }
 
-    /// The anchor that GitHub gives to a heading.
+    /// Returns the anchor that GitHub generates for a heading.
     private func anchor(of heading: String) -> String {
         heading.lowercased()
             .replacing(" ", with: "-")

@@ -55,7 +55,7 @@ struct ManifestTests {
         }
     }
 
-    @Test func `platform modules depend on no feature and on no cluster module but the core`() {
+    @Test func `platform modules do not depend on features or on cluster modules other than the core`() {
         let forbidden = targets.filter { $0.isFeature || ($0.isCluster && $0.name != "KeeperCore") }
         for target in targets where target.isPlatform {
             expectNoDependency(of: target, on: forbidden)

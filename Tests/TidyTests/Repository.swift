@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-/// The files of this repository.
+/// Provides access to the files in this repository.
 ///
 /// All paths are relative to its root.
 enum Repository {
@@ -13,12 +13,12 @@ enum Repository {
 
     /// The contents of a file.
     ///
-    /// Bytes that are not UTF-8, as in an image, become replacement characters.
+    /// Invalid UTF-8, such as image data, is decoded as replacement characters.
     static func text(of path: String) throws -> String {
         String(decoding: try Data(contentsOf: root.appending(path: path)), as: UTF8.self)
     }
 
-    /// The files in a folder and its subfolders whose names end in `suffix`.
+    /// Recursively lists the files in `folder` that end in `suffix`.
     ///
     /// Throws if the folder does not exist.
     static func files(in folder: String, endingIn suffix: String = "") throws -> [String] {
@@ -39,7 +39,7 @@ extension String {
     /// The last component of a path.
     var fileName: String { URL(filePath: self).lastPathComponent }
 
-    /// What the first group of `pattern` captures in each match.
+    /// Returns the first capture group from each match of `pattern`.
     ///
     /// `^` and `$` match at every line. `NSRegularExpression` is much faster than `Regex` on whole files.
     func captures(of pattern: String) throws -> [String] {

@@ -1,14 +1,16 @@
 import Testing
 
-/// Rules for the sources that neither the compiler nor swift-format can express.
+/// Source code rules that the compiler and swift-format can't enforce.
 struct SourceTests {
-    /// The modules that run inside a simulated world, which a seed must replay exactly.
+    /// The modules that run in the simulation.
+    ///
+    /// They must be deterministic, so that a run can be replayed from its seed.
     private static let deterministicModules = ["KeeperCore", "ClusterSimulation"]
 
     /// The parts of Basics that call into the system: libcrypto, the resolver and threads.
     private static let impureNames = ["Crypto", "HostNames", "startThread"]
 
-    /// The standard library offers clocks without an import.
+    /// Checking imports isn't enough, because clocks are part of the standard library.
     @Test(arguments: deterministicModules)
     func `deterministic modules do not read the system clock`(module: String) async throws {
         let folder = try await Target.named(module).folder
@@ -41,7 +43,7 @@ struct SourceTests {
 
     /// Foundation's `Process` can crash a program that has many threads.
     ///
-    /// ClusterLab has other ways to run a program.
+    /// Use ClusterLab's process helpers instead.
     @Test(arguments: ["Sources", "Tests"])
     func `Foundation's Process is not used`(folder: String) throws {
         try forbid(#"\bProcess\(\)"#, in: folder)
@@ -60,7 +62,7 @@ struct SourceTests {
 
     /// The matching lines of Swift code, each prefixed with its file's path.
     ///
-    /// Comment lines do not count.
+    /// Comment lines are ignored.
     private func lines(matching pattern: String, in folder: String) throws -> [String] {
         try Repository.files(in: folder, endingIn: ".swift").flatMap { file in
             let lines = try Repository.text(of: file).captures(of: "^(?! *//)(.*(?:\(pattern)).*)")

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// A target as SwiftPM reads it from `Package.swift`.
+/// A target declared in `Package.swift`.
 struct Target {
     /// SwiftPM takes a few seconds, so all tests share one run.
     private static let loading = Task { try await load() }
@@ -19,7 +19,7 @@ struct Target {
     var isLab: Bool { folder.hasPrefix("Sources/Lab/") }
     var isTest: Bool { folder.hasPrefix("Tests/") }
 
-    /// All targets but plugins, in the order of the manifest.
+    /// Returns all targets except plugins, in manifest order.
     static func all() async throws -> [Target] {
         try await loading.value
     }
@@ -31,7 +31,7 @@ struct Target {
 
     private static func load() async throws -> [Target] {
         let json = try await Sandbox.with { sandbox in
-            // A running `swift test` holds the lock on the usual build folder.
+            // A running `swift test` holds the lock on the default build folder.
             let arguments = ["package", "--scratch-path", sandbox.path, "dump-package"]
             let environment = ProcessInfo.processInfo.environment
             let dump = try await ProcessResult(

@@ -5,7 +5,7 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// The configuration differs between nodes, or changes on one of them.
+/// Tests configuration changes and mismatches between nodes.
 struct DifferenceTests {
     private static let accountChanges: [@Sendable (inout App) -> Void] = [
         { $0.corporation = "another" },
@@ -76,7 +76,7 @@ struct DifferenceTests {
         #expect(cluster.time { cluster.serves(.stable) } < 3)
     }
 
-    @Test func `a rejection during an outage leads to a handover after it`() {
+    @Test func `a rejection during an outage triggers a handover after recovery`() {
         let cluster = SimulatedCluster([.stable])
         let updated = cluster.follower
         cluster.resetSecret(updating: updated)
@@ -131,7 +131,7 @@ struct DifferenceTests {
 }
 
 extension SimulatedCluster {
-    /// Revokes the stable token, and makes WeChat reject the secret of every node except `updated`.
+    /// Revokes the stable token and leaves every node except `updated` with an invalid secret.
     fileprivate func resetSecret(updating updated: SimulatedNode?, to newSecret: String = "new") {
         world.weChat.revoke(.stable)
         for node in running {

@@ -4,7 +4,7 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// Redis is unavailable for a long time.
+/// Tests extended Redis outages.
 struct OutageTests {
     private static let renewable: [CredentialSpec] = [.stable, .wecom]
 
@@ -48,7 +48,7 @@ struct OutageTests {
     }
 
     @Test(arguments: [true, false])
-    func `a node fetches by itself if the last leader does not respond in three seconds`(isFrozen: Bool) {
+    func `a node fetches directly if the last leader does not respond within three seconds`(isFrozen: Bool) {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)

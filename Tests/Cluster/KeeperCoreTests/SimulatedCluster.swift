@@ -3,7 +3,7 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// A simulated cluster with production settings, and no faults except those that a test injects.
+/// A simulated cluster with production settings and no random faults.
 ///
 /// All times are in seconds. The simulation's invariants are checked at the end of every test.
 final class SimulatedCluster {
@@ -15,13 +15,15 @@ final class SimulatedCluster {
 
     let world: World
 
-    // What the nodes have done since the cluster settled.
+    // Node activity since the cluster settled.
     private(set) var calls: [Call] = []
     private(set) var probes = 0
     private(set) var takeovers = 0
     private(set) var notices: [Notice] = []
 
-    /// Starts one node per schedule and, if `settles` is true, runs until all of them are serving and idle.
+    /// Starts one node per schedule.
+    ///
+    /// If `settles` is true, runs the simulation until all nodes are serving and idle.
     init(
         _ credentials: [CredentialSpec] = [.classic],
         schedules: [Schedule] = [Schedule(), Schedule(), Schedule()],
@@ -58,9 +60,9 @@ final class SimulatedCluster {
     var follower: SimulatedNode { running.first { !$0.isLeader } ?? world.nodes[0] }
     var running: [SimulatedNode] { world.nodes.filter(\.isRunning) }
 
-    /// When the rotating calls were made.
+    /// The time of each rotating call.
     var rotations: [Double] { calls.filter(\.kind.rotates).map(\.time) }
-    /// The alarms of all running nodes together.
+    /// The combined alarms from all running nodes.
     var alarms: [ClusterAlarm.Kind] { running.flatMap { $0.snapshot.alarms(at: $0.now) }.map(\.kind) }
     var isHealthy: Bool { running.allSatisfy(\.isHealthy) }
     var isReady: Bool { running.allSatisfy(\.health.isReady) }
@@ -79,7 +81,9 @@ final class SimulatedCluster {
 
     // MARK: Advancing time
 
-    /// Runs until the condition is true and returns the elapsed time, or infinity after ten minutes.
+    /// Runs until the condition is true and returns the elapsed time.
+    ///
+    /// Gives up and returns infinity after ten minutes.
     func time(until condition: () -> Bool) -> Double {
         let start = world.now
         while !condition() {
@@ -127,7 +131,7 @@ final class SimulatedCluster {
     }
 }
 
-/// A `RefreshResponse` without its credential and its times.
+/// A `RefreshResponse` with the credential and timing stripped, for easy comparison.
 enum ResponseKind: Equatable {
     case refreshed
     case stillValid
@@ -158,7 +162,7 @@ enum ResponseKind: Equatable {
 extension SimulatedNode {
     func token(_ id: CredentialID) -> Fingerprint { read(id)?.credential.fingerprint ?? Fingerprint("none") }
 
-    /// The tokens and tickets that are not healthy, by id.
+    /// The unhealthy tokens and tickets, sorted by id.
     var unhealthy: [CredentialStatus] { snapshot.status(at: now).credentials.filter { !$0.isHealthy } }
 
     /// The `expires_in` that clients receive, or zero if they get an error.

@@ -5,7 +5,7 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// The state that every node, including a follower, exposes to clients.
+/// Tests the state that leaders and followers expose to clients.
 struct SnapshotTests {
     @Test func `a follower knows when the leader will retry`() throws {
         let cluster = SimulatedCluster([.stable], settles: false)
@@ -27,14 +27,14 @@ struct SnapshotTests {
         #expect(failure?.weChatError?.node == cluster.leader.name)
     }
 
-    @Test func `a missing ticket is explained by the failure of its token`() {
+    @Test func `a missing ticket reports the token's fetch failure as its cause`() {
         let cluster = SimulatedCluster([.stable, .stableTicket], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.run(for: 5)
 
         let node = cluster.follower
         guard case .missing(.fetchFailed(let failure), _) = node.snapshot.read(.stableTicket, at: node.now) else {
-            Issue.record("the ticket is not missing because of a failed call")
+            Issue.record("expected a missing ticket with a fetch failure")
             return
         }
         #expect(failure.errcode == 40125)
@@ -59,7 +59,7 @@ struct SnapshotTests {
         #expect(cluster.token() != old)
     }
 
-    @Test func `a change of account withdraws the token even during a write`() {
+    @Test func `an account change withdraws the token even during a write`() {
         let cluster = SimulatedCluster()
         var moved = App(id: CredentialID.classic.app, secret: Secret("secret"), tokenType: .classic)
         moved.baseURL = "https://elsewhere"
@@ -140,7 +140,7 @@ struct SnapshotTests {
         #expect(node.snapshot.status(at: node.now).credentials[0].rotationsToday == 0)
     }
 
-    @Test func `a WeCom token in its grace period is healthy in the list and in the count`() throws {
+    @Test func `a WeCom token in its grace period is listed and counted as healthy`() throws {
         let cluster = SimulatedCluster([.wecom])
         let node = cluster.follower
         let credential = try #require(node.snapshot.credentials[.wecom]?.credential)
@@ -150,7 +150,9 @@ struct SnapshotTests {
         #expect(status.health.unhealthyAppCount == 0)
     }
 
-    /// Reads the stable token from a follower that lacks it and has the given differences from the leader.
+    /// Reads the stable token from a follower that doesn't have it.
+    ///
+    /// `differences` describes how the follower's configuration differs from the leader's.
     private func readMissingToken(in cluster: SimulatedCluster, differences: [Difference.Kind]) -> TokenReading {
         let node = cluster.follower
         var snapshot = node.snapshot

@@ -3,7 +3,7 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// Redis fails, loses data, or is modified by a third party.
+/// Tests Redis failures, data loss and tampering.
 struct StoreTests {
     // MARK: Failures and data loss
 
@@ -144,7 +144,7 @@ struct StoreTests {
     }
 
     @Test(arguments: [-10_000.0, 10_000])
-    func `a jump of the Redis clock does not change a token's expiry`(jump: Double) {
+    func `a Redis clock jump does not change a token's expiry`(jump: Double) {
         let cluster = SimulatedCluster()
         cluster.run(for: 200)
         cluster.world.redis.clockOffset += jump

@@ -72,7 +72,7 @@ struct TokenTests {
 
         #expect(cluster.refresh(.report(Fingerprint("unknown")), spec.id) == .current)
         cluster.follower.cutOffUntil = .infinity
-        #expect(cluster.refresh(.report(dead), spec.id) == .current, "a follower knows the earlier tokens itself")
+        #expect(cluster.refresh(.report(dead), spec.id) == .current, "a follower recognizes old tokens locally")
         #expect(cluster.probes == 1)
         #expect(cluster.calls.count == 1)
     }
@@ -111,7 +111,7 @@ struct TokenTests {
         #expect(cluster.alarms.isEmpty)
     }
 
-    // MARK: The watch
+    // MARK: Periodic checks
 
     @Test(arguments: tokens)
     func `an unreported dead token is replaced and raises one alarm`(spec: CredentialSpec) {

@@ -4,7 +4,7 @@ import Testing
 @testable import KeeperCore
 
 struct VerdictTests {
-    @Test func `a token that a probe found dead is never reported as valid`() throws {
+    @Test func `a token that failed a probe is never reported as valid`() throws {
         let cluster = SimulatedCluster()
         let credential = try #require(cluster.leader.read(.classic)?.credential)
         var context = NodeContext(

@@ -5,7 +5,7 @@ import Testing
 
 @testable import KeeperNode
 
-/// The JSON in Redis, in the state file and between nodes, which other versions must be able to read.
+/// Checks that stored and peer-to-peer JSON stays compatible with other wxkeeper versions.
 ///
 /// If one of these fails, keep the old name with `CodingKeys`, or make the new property optional. Never edit a sample.
 @Suite struct FormatTests {
@@ -24,9 +24,9 @@ import Testing
          "token": {"secret": "t"}, "tokenType": {"ticket": {"_0": "wx_card"}}, "version": 5}
         """
 
-    // MARK: What this version writes
+    // MARK: Current format
 
-    @Test func `a member keeps its format`() throws {
+    @Test func `the member format is stable`() throws {
         let member = """
             {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "hasProvisional": true,
              "incarnation": 2, "inventoryDigest": "dd", "name": "a", "problems": ["c"], "reachesWeChat": false,
@@ -36,7 +36,7 @@ import Testing
         try expectRoundTrip(of: Member.self, member)
     }
 
-    @Test func `a concern keeps its format`() throws {
+    @Test func `the problem format is stable`() throws {
         let problem = """
             {"credentialIDs": ["wx1"],
              "message": {"advice": {"chinese": "做", "english": "do"}, "code": "c", "errcode": 1, "severity": "warning",
@@ -52,7 +52,7 @@ import Testing
         try expectRoundTrip(of: ClusterProblem.self, withSubject)
     }
 
-    @Test func `a record keeps its format`() throws {
+    @Test func `the record format is stable`() throws {
         try expectRoundTrip(of: Record.self, record(failure: Self.failure))
     }
 
@@ -65,7 +65,7 @@ import Testing
         #"{"inventory": {}}"#,
         #"{"inventoryDigest": {}}"#,
     ])
-    func `a peer request keeps its format`(operation: String) throws {
+    func `the peer request format is stable`(operation: String) throws {
         let request = #"{"nonce": 1, "operation": \#(operation), "recipient": 2, "time": {"nanoseconds": 3}}"#
         try expectRoundTrip(of: PeerRequest.self, request)
     }
@@ -87,7 +87,7 @@ import Testing
         #"{"wrongTime": {"now": {"nanoseconds": 1}}}"#,
         #"{"wrongRecipient": {}}"#,
     ])
-    func `a peer response keeps its format`(reply: String) throws {
+    func `the peer response format is stable`(reply: String) throws {
         try expectRoundTrip(of: PeerRequest.Reply.self, reply)
     }
 
@@ -101,7 +101,7 @@ import Testing
         #"{"changed": {"_0": {"revokedClient": {"_0": "shop"}}, "by": "ops"}}"#,
         #"{"mayHaveChanged": {"_0": {"addedApp": {"_0": "wx1"}}, "by": "ops"}}"#,
     ])
-    func `a history entry keeps its format`(event: String) throws {
+    func `the history entry format is stable`(event: String) throws {
         let entry = """
             {"app": "wx1", "atMs": 1, "client": "ops", "epoch": 3, "errcode": 40001, "event": \(event),
              "fingerprint": "ff", "node": "a", "tookMs": 2}
@@ -109,7 +109,7 @@ import Testing
         try expectRoundTrip(of: HistoryEntry.self, entry)
     }
 
-    // MARK: What a later version may write
+    // MARK: Forward compatibility
 
     @Test func `a record with an unknown failure reason still decodes its token`() throws {
         let failure = #"{"contact": "reached", "isTokenDead": false, "reason": {"unheardOf": {}}}"#
@@ -130,7 +130,9 @@ import Testing
         try JSONDecoder().decode(type, from: Data(json.utf8))
     }
 
-    /// The sample must have its keys sorted, and no space inside a string.
+    /// Checks that a sample is unchanged after decoding and re-encoding.
+    ///
+    /// Its keys must be sorted, and its strings must not contain whitespace.
     private func expectRoundTrip(of type: (some Codable).Type, _ sample: String) throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]

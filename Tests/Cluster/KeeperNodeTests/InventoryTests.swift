@@ -10,7 +10,7 @@ import Testing
 @Suite struct InventoryTests {
     private let keyring = Keyring(Secret("cluster-secret"))
 
-    /// Nodes of different versions compare these hashes, so a setting that is not used must not change them.
+    /// These hashes are compared across wxkeeper versions, so an unused setting must not affect them.
     @Test func `settings are hashed in a fixed format, sorted and without labels`() {
         let app = makeApp(tickets: [.card, .jsapi], mirror: "a")
 

@@ -48,7 +48,7 @@ import WeChatAPI
         #expect(ClusterAlarm.stateFile(.systemError(Excerpt("Input/output error"))).message.severity == .critical)
     }
 
-    @Test func `a difference names the node that has the app first`() {
+    @Test func `a mismatch message says which node has the app`() {
         let here = ClusterAlarm.differs(
             .onlyHere(.app(shop)),
             node: NodeName("a"),

@@ -9,7 +9,7 @@ import Testing
 @testable import NodeFixtures
 
 @Suite struct NodeAlarmsTests {
-    /// Redis would drop an oversized entry, and the other nodes would then no longer see this one.
+    /// Redis drops oversized entries, which would make this node invisible to its peers.
     @Test func `a heartbeat stays small, and keeps the most serious alarm`() throws {
         let alarms = NodeAlarms(directory: CurrentDirectory(Directory(try makeConfiguration(""))), clock: NodeClock())
         let text = Localized(verbatim: String(repeating: "\"", count: 300))
@@ -22,7 +22,7 @@ import Testing
         #expect(heartbeat.first?.contains("outage") == true)
     }
 
-    @Test func `a heartbeat has the webhook's alarm first, and several alarms on one topic`() throws {
+    @Test func `a heartbeat lists the webhook alarm first and keeps alarms that share a code`() throws {
         let alarms = NodeAlarms(directory: CurrentDirectory(Directory(try makeConfiguration(""))), clock: NodeClock())
         let outages = ["first", "second"].map { name in
             Alarm(Message(code: "outage", severity: .critical, summary: Localized(verbatim: name)), name: name)

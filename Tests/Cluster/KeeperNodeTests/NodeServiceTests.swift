@@ -97,7 +97,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a call planned for one account is not made for another`() async throws {
+    @Test func `a pending call is dropped if the app's account changes`() async throws {
         try await TestCluster.run { cluster in
             let app = App(id: shop, secret: Secret(appSecret), tokenType: .classic)
             var movedApp = app
@@ -209,7 +209,7 @@ import WeChatSimulator
         }
     }
 
-    /// Whether a read names WeChat's errcode for a wrong AppSecret, and a next attempt in about an hour.
+    /// Whether the read failed with a wrong-AppSecret errcode and a retry delay of about an hour.
     private func reportsWrongSecret(_ reading: TokenReading) -> Bool {
         guard case .missing(.fetchFailed(let failure), let retryAfter) = reading else { return false }
         return failure.errcode == 40125 && (3400...3600).contains(retryAfter.wholeSeconds)

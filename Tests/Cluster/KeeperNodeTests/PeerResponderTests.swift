@@ -8,7 +8,7 @@ import Testing
 @testable import Storage
 
 @Suite(.timeLimit(.minutes(3))) struct PeerResponderTests {
-    /// A peer that requests a refresh of an app that the recipient does not have.
+    /// A peer that asks the recipient to refresh an unknown app.
     private struct Sender {
         let responder: PeerResponder
         var keyring: Keyring
@@ -26,7 +26,7 @@ import Testing
 
         /// Sends the request and returns the encrypted response.
         ///
-        /// The purpose and the contexts are spelled out, because nodes of different versions must agree on them.
+        /// The purpose and context strings are hard-coded because they must not change between versions.
         func send() async -> [UInt8]? {
             await responder.respond(to: Array(keyring.encryptJSON(request, context: "request").utf8))
         }

@@ -7,7 +7,7 @@ import WeChatSimulator
 
 @testable import NodeFixtures
 
-/// How a node reports events in the log, the history, its alarms and the webhook.
+/// Tests event reporting through the log, history, alarms and webhook.
 @Suite(.timeLimit(.minutes(3))) struct ReportingTests {
     @Test func `a revoked token is reported everywhere without mentioning secrets or Redis`() async throws {
         try await TestCluster.run { cluster in

@@ -45,7 +45,7 @@ import Testing
         (#"{"secret":{"env":"HOME"}}"#, "secret"),
         (#"{"secret":"\#(appSecret)","base-url":"https://elsewhere.example"}"#, "base-url"),
         (#"{"secret":"\#(appSecret)","publish":[{"key":"somebody:else"}]}"#, "publish[0]"),
-        // The app in the file has these keys.
+        // These Redis keys are already used by the app in the file.
         (#"{"secret":"\#(appSecret)","publish":["seed"]}"#, "publish[0]"),
         (#"{"secret":"\#(appSecret)","kind":"\#(hostileMarks)"}"#, "kind"),
     ])
@@ -108,7 +108,7 @@ import Testing
 
     // MARK: Keys
 
-    @Test mutating func `an old key works for its grace period, which a later rotation does not extend`() throws {
+    @Test mutating func `an old key expires after its grace period, even after another rotation`() throws {
         let first = try fixture.makeKey(.putClient("shop"))
         let second = try fixture.makeKey(.rotate("shop", grace: .seconds(60)))
         fixture.now += 59
@@ -128,7 +128,7 @@ import Testing
         #expect(fixture.outcome(of: .rotate("shop")) == "tooManyKeys")
 
         try fixture.make(.rotate("shop", grace: .zero))
-        // A node whose clock is behind must agree.
+        // The keys must also be invalid on a node whose clock is behind.
         fixture.now -= 3600
 
         #expect(!keys.contains(where: fixture.accepts))

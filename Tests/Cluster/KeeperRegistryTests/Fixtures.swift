@@ -59,10 +59,10 @@ extension ChangeRequest {
     }
 }
 
-/// A registry that plans and merges its own changes, at a time that the test sets.
+/// A registry with a manual clock that applies changes locally.
 struct TestRegistry {
     var registry: Registry
-    /// In Unix seconds.
+    /// The current time, in Unix seconds.
     var now = 1_800_000_000
 
     init() throws {

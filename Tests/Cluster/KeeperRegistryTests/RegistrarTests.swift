@@ -11,7 +11,7 @@ import Testing
 private let secret = Secret("the-secret-of-the-cluster-in-this-test")
 private let logKey = "wxkeeper:{test}:registry"
 
-/// A real Redis, against which a test starts and stops registrars.
+/// Starts and stops registrars against a real Redis server.
 private struct Harness {
     let redis: RedisServer
     let sandbox: Sandbox
@@ -226,7 +226,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `rotating the secret needs the previous one only once, for the local copy and for Redis`() async throws {
+    @Test func `the previous secret is needed only once to migrate the local copy and Redis`() async throws {
         try await Harness.with { harness in
             let next = Secret("the-next-secret-of-the-cluster")
             try await harness.run("a") { try await $0.commit(.putClient("shop")) }

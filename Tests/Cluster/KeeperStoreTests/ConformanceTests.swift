@@ -18,8 +18,8 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func `random commands get the same replies as from the in-memory store`(backend: Backend) async throws {
-            // The file store waits for the disk in most steps.
+        func `replies to random commands match the in-memory store`(backend: Backend) async throws {
+            // Run fewer steps against the file store, since most of them block on disk I/O.
             let stepCount = backend == .file ? 100 : 800
 
             try await backend.with { store in
@@ -113,12 +113,12 @@ extension StoreTests {
 
 /// Generates random commands, most of which satisfy their preconditions.
 private struct CommandGenerator {
-    /// The values from which one step builds its command.
+    /// The random inputs for a single step.
     private struct Choices {
         let id: CredentialID
         let record: Record?
         let newCallID: OpenCall.ID
-        /// The id of the record's open call, or another one.
+        /// A call id that may or may not match the record's open call.
         let claimedCallID: OpenCall.ID
         let version: UInt64
         let sender: Member
@@ -130,7 +130,7 @@ private struct CommandGenerator {
 
     /// The reference implementation that provides the expected replies.
     var model = MemoryStore(server: 0)
-    /// The cursor of the last tick's reply.
+    /// The cursor returned by the last tick.
     var cursor: UInt64 = 0
     private var random = SplitMix64(seed: 1)
 
@@ -165,7 +165,7 @@ private struct CommandGenerator {
         let id = CredentialID(parsing: "wx\(step / 30)" + pick("", "#jsapi"))
         let record = model.records[id]
 
-        // Lua easily rounds these numbers or prints them in scientific notation.
+        // Lua is prone to rounding these numbers or printing them in scientific notation.
         let newCallID: OpenCall.ID = pick(1, 1 << 52, (1 << 52) - 1, 1_000_000_000_000_000)
         let claimedCallID = pick(record?.call?.id ?? newCallID, newCallID)
         let version: UInt64 = pick(1, 1_800_000_000_000, 1_800_000_000_001)
@@ -228,7 +228,9 @@ private struct CommandGenerator {
         )
     }
 
-    /// A value that is listed twice is twice as likely.
+    /// Picks a value at random.
+    ///
+    /// Repeat a value to give it more weight.
     private mutating func pick<Value>(_ values: Value...) -> Value {
         values.randomElement(using: &random)!
     }

@@ -56,7 +56,7 @@ extension StoreTests {
             #expect(StoreError(error) == rejected(.unexpectedReply))
         }
 
-        @Test func `hints resume after the subscription was killed`() async throws {
+        @Test func `hints resume after the subscription is killed`() async throws {
             try await withRedis { store, server in
                 try #require(await store.nextHint())
 
@@ -104,7 +104,7 @@ extension StoreTests {
                     #expect(try await store.tick().server != first)
 
                     let history = try await store.history(.terms, limit: 1, before: .soon)
-                    #expect(history.isEmpty, "the history's connection has moved too")
+                    #expect(history.isEmpty, "the history connection should reconnect too")
                 }
             }
         }
@@ -130,7 +130,9 @@ private final class FakeResolver: Sendable {
         }
     }
 
-    /// Sets the addresses and waits for two lookups, by which time the store has acted on the first.
+    /// Sets the addresses and waits for the store to pick them up.
+    ///
+    /// The second lookup shows that the store has finished handling the first.
     func setAddresses(_ addresses: [String]) async throws {
         state.withLock { $0 = State(addresses: addresses) }
         try await eventually("the name is looked up again") { state.withLock { $0.lookupCount >= 2 } }

@@ -9,7 +9,7 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// An attacker can read and write Redis, but does not have the cluster secret.
+    /// Simulates an attacker who can read and write Redis but doesn't have the cluster secret.
     @Suite struct HostileData {
         private static let junkValues = [
             "", "nan", "inf", "-1", "-0", "1.5", "1e300", "0x10", " 7", "007", "281474976710656", "4503599627370497",
@@ -146,16 +146,16 @@ extension StoreTests {
             try await store.append([1], to: .terms, before: .soon)
         }
 
-        /// An `HSET` that puts the junk where the scripts will really read it.
+        /// Builds an `HSET` that writes the junk in a form the scripts won't skip.
         private func command(writing junk: String, to field: String, of hash: String) -> RedisCommand {
-            // A node's entry is a time, a space and its description.
+            // Node entries have the form "TIME DESCRIPTION".
             let value = hash == "nodes" ? junk + " x" : junk
             // The window is read only if there is an open call.
             let openCall = field == "window" ? ["call", "5"] : []
             return ["HSET", key(hash), field, value] + openCall
         }
 
-        /// Takes the lease and writes the record as a node would, with a compare-and-set on what it last read.
+        /// Checks that a node can still acquire the lease and update the record using compare-and-set.
         private func expectRecovery(of store: RedisStore, from label: Comment) async throws {
             let seen = try await store.tick { tick in
                 tick.expired = nil

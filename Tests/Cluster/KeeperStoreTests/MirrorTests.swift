@@ -64,7 +64,7 @@ extension StoreTests {
             }
         }
 
-        /// Mirrors a token and returns the number of `SET` commands that this took.
+        /// Mirrors a token and returns the number of `SET` commands issued.
         private func writeCount(
             mirroring keys: [MirrorKey],
             until expiry: ContinuousClock.Instant,
@@ -75,7 +75,7 @@ extension StoreTests {
             let mirror = TokenMirror(token: Token("t"), timeLeft: expiry - .now, keys: keys)
             try await store.mirror([mirror], before: .soon)
 
-            // The statistics leave out a command that was never called.
+            // Redis omits commands that were never called.
             let statistics = try await server.send("INFO", "commandstats").text
             guard let match = statistics.firstMatch(of: /cmdstat_set:calls=(?<count>\d+)/) else { return 0 }
             return Int(match.count)

@@ -60,7 +60,7 @@ extension StoreTests {
             }
         }
 
-        @Test func `a password for a server that has none is reported`() async throws {
+        @Test func `sending a password to a passwordless server is reported`() async throws {
             try await withRedisServer { server in
                 var endpoint = server.endpoint
                 endpoint.password = Secret("x")

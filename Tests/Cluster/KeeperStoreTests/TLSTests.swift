@@ -12,7 +12,7 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// `rediss://` against a real server.
+    /// Tests `rediss://` connections against a real server.
     @Suite struct TLS {
         @Test(arguments: ["localhost", "127.0.0.1"])
         func `the server is verified by host name or IP address`(host: String) async throws {
@@ -167,7 +167,9 @@ private struct TLSServer {
         return RedisEndpoint(host: "127.0.0.1", port: sentinelPort)
     }
 
-    /// Connects to 127.0.0.1 as `host`, and returns the error message, or nil on success.
+    /// Connects to 127.0.0.1, verifying the certificate against `host`.
+    ///
+    /// Returns the error message, or nil on success.
     func connectionError(host: String = "127.0.0.1", using settings: TLSClientSettings) async -> String? {
         let endpoint = RedisEndpoint(host: host, port: port)
         do {

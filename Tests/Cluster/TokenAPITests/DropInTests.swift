@@ -3,9 +3,11 @@ import Testing
 
 @testable import ServerFixtures
 
-/// WeChat's own paths for tokens and tickets, as SDKs use them.
+/// Tests the WeChat-compatible token and ticket endpoints that SDKs call.
 @Suite struct DropInTests {
-    /// A request and its response, which must match exactly because Go and C# reject `"3600"` and `3600.0`.
+    /// A request and its expected response.
+    ///
+    /// The response must match exactly, because Go and C# reject `"3600"` and `3600.0`.
     private struct Exchange {
         let methodAndTarget: String
         let body: String?
@@ -126,7 +128,7 @@ import Testing
     }
 
     @Test(arguments: headersBySDK.keys.sorted())
-    func `an SDK gets WeChat's response format, and its errcode for a wrong secret`(sdk: String) async throws {
+    func `success and wrong-secret responses match WeChat's format for every SDK`(sdk: String) async throws {
         let headers = try #require(Self.headersBySDK[sdk])
         try await TestServer.with { node in
             for exchange in Self.exchanges {

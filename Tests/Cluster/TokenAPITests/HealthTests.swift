@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    @Test func `health counts the apps that lack a token`() async throws {
+    @Test func `the health endpoint counts apps without a token`() async throws {
         try await TestServer.with { node in
             node.failFetch(for: "wx1", losingToken: true)
             let reply = try await node.get("/health")

@@ -6,7 +6,7 @@ import TokenAPI
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// Common reads are served on the event loop, and must get the same responses as from the router.
+/// Checks that reads get the same response whether they are served on the event loop or by the router.
 @Suite struct ReadHandlerTests {
     private static let clients = [
         TestConfiguration.client("bot", "apps: [wx1], can: [call]"),
@@ -87,7 +87,7 @@ import TokenAPI
         }
     }
 
-    @Test func `the comparison covers every path that is read from memory`() async throws {
+    @Test func `the comparison covers every route that is served from memory`() async throws {
         try await TestServer.with { node in
             for route in node.server.http.routes where route.read != nil {
                 #expect(Self.successes.map(path).contains(route.path), "\(route.path)")
@@ -131,7 +131,7 @@ extension Reply {
         return masked.sorted()
     }
 
-    /// A pass contains its expiry time.
+    /// The body with passes masked, since they encode an expiry time.
     fileprivate var maskedBody: String {
         body.replacing(/wxp_\w+/, with: "PASS")
     }

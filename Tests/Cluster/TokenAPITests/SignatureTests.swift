@@ -4,7 +4,7 @@ import Testing
 @testable import ServerFixtures
 
 @Suite struct SignatureTests {
-    @Test func `a WeCom page is signed for the corporation, without its fragment`() async throws {
+    @Test func `a WeCom signature uses the corpid and ignores the URL fragment`() async throws {
         let url = "https://hr.example/页?a=1+2&b=%20"
         try await TestServer.with { node in
             let target = "/jssdk/config?type=agent_config&url=\(url.percentEncoded())%23top"
@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    /// The first five cases are how aiohttp encodes the URL.
+    /// The first five cases match how aiohttp encodes the URL.
     @Test(arguments: [
         ("url=https://shop.example/a?b%3D1", "/a?b=1"),
         ("url=https://shop.example/a?b%3D1%26c%3D/d&type=jsapi", "/a?b=1&c=/d"),

@@ -7,7 +7,7 @@ import WeChatAPI
 @testable import KeeperCore
 @testable import ServerFixtures
 
-/// Reads and reports through the native API.
+/// Tests reading and reporting tokens through the native API.
 @Suite struct TokenTests {
     struct FailedRefresh: Sendable {
         let response: RefreshResponse

@@ -172,7 +172,7 @@ import Testing
         }
     }
 
-    @Test func `a key's use is recorded for each forwarded address on a shared connection`() async throws {
+    @Test func `key usage is recorded for each forwarded address on a shared connection`() async throws {
         try await TestServer.withRecording { node in
             let connection = try await node.connect()
             for address in ["10.0.0.1", "10.0.0.2", "10.0.0.1"] {

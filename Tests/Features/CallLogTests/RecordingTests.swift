@@ -79,7 +79,7 @@ import Testing
         }
     }
 
-    @Test func `reads of thousands of apps leave rows for gateway calls`() async throws {
+    @Test func `reads across thousands of apps leave rows for gateway calls`() async throws {
         try await withStore { store in
             var node = TestNode("a", store: store)
             for number in 0..<2500 {
@@ -125,7 +125,7 @@ import Testing
         }
     }
 
-    @Test func `a store outage drops and counts calls but keeps key uses for later`() async throws {
+    @Test func `a store outage drops and counts calls but keeps key usage for later`() async throws {
         try await Sandbox.with { sandbox in
             let folder = sandbox.path + "/late"
             let store = SQLiteTrafficStore(folder: folder)
@@ -148,7 +148,7 @@ import Testing
         }
     }
 
-    @Test func `the last ten addresses of a key are kept across nodes`() async throws {
+    @Test func `a key's last ten addresses are kept across nodes`() async throws {
         try await withStore { store in
             let keyUseStore = KeyUseStore(store: store, keyring: keyring)
             for number in 1...12 {

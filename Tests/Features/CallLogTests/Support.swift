@@ -8,7 +8,9 @@ import TestSupport
 
 let keyring = Keyring(Secret("a secret for tests"))
 
-/// A node's recorder and writer, which the test flushes manually.
+/// A node's recorder and writer.
+///
+/// Tests must flush the writer manually.
 struct TestNode {
     let recorder: TrafficRecorder
     let log = LogRecorder()
@@ -26,7 +28,9 @@ struct TestNode {
     }
 }
 
-/// Runs `body` with an empty SQLite store, which the conformance tests show to be equivalent to Redis.
+/// Runs `body` with an empty SQLite store.
+///
+/// The conformance tests check that the Redis store behaves the same way.
 func withStore(_ body: (SQLiteTrafficStore) async throws -> Void) async throws {
     try await Sandbox.with { sandbox in
         let store = SQLiteTrafficStore(folder: sandbox.path)

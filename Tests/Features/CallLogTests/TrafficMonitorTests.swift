@@ -19,7 +19,7 @@ import Testing
         }
     }
 
-    @Test func `a node whose writes keep failing reports that and sends its own alarms`() async throws {
+    @Test func `a node whose writes keep failing reports the failure and sends its own alarms`() async throws {
         try await withStore { store in
             var rejection = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a/send")
             rejection.errcode = 45009
@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    /// Checks twice, `delay` apart, and returns the alarms of the second check.
+    /// Checks twice, `delay` apart, and returns the alarms from the second check.
     private func alarms(
         in store: any TrafficStore,
         adding own: [CallRecord] = [],

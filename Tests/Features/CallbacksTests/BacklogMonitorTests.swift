@@ -23,7 +23,7 @@ import Testing
         return BacklogMonitor(node: NodeName(name), store: store, relay: relay, keyring: Self.keyring)
     }
 
-    /// Publishes the report of node b, which stopped two hours ago with two events.
+    /// Publishes a report for node b, as if it had stopped two hours ago while holding two events.
     private func addStoppedNode(to queue: SharedQueue, isQueued: Bool) async throws {
         if isQueued {
             try await queue.add(events: [event(1, at: .now - 7300), event(2, at: .now - 7300)])
@@ -87,7 +87,7 @@ import Testing
         }
     }
 
-    @Test func `nodes with copies of one outbox see each other`() async throws {
+    @Test func `nodes with copies of the same outbox still see each other`() async throws {
         try await withSharedQueue { queue, _ in
             try await withOutbox { original, folder in
                 try await original.add(events: [])

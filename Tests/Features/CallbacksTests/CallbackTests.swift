@@ -33,7 +33,9 @@ import Testing
         ["Content-Length: 100000", "Expect: 100-continue"]
     )
 
-    /// Occupies all of this address's slots for large bodies until the connections close.
+    /// Fills all the large-body slots for this address.
+    ///
+    /// The slots are held until the returned connections close.
     private func stallLargeBodies(on node: TestServer) async throws -> [TestConnection] {
         var connections: [TestConnection] = []
         for _ in 0..<8 {
@@ -95,7 +97,7 @@ import Testing
         }
     }
 
-    @Test func `a large push takes over the slot of a stalled body`() async throws {
+    @Test func `a large push evicts a stalled body from its slot`() async throws {
         try await TestServer.with(Self.configuration()) { node in
             let stalled = try await stallLargeBodies(on: node)
 
@@ -161,7 +163,7 @@ import Testing
                 )
                 try await eventually("it listens") { (try? await publicNode.get("/livez"))?.status == 200 }
 
-                // The handler of `/livez` has read the state.
+                // The `/livez` handler was the last to read the state.
                 let handlerLoop = try #require(node.fake.with { $0.lastReadEventLoop })
                 #expect(!MultiThreadedEventLoopGroup.singleton.makeIterator().contains { $0 === handlerLoop })
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Callbacks
 
-/// The outbox and the Redis queue follow the same rules for claiming events.
+/// Checks that the outbox and the Redis queue follow the same rules for claiming events.
 @Suite struct ClaimTests {
     private struct Queue {
         let add: ([StoredEvent]) async throws -> Void

@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    @Test func `a full outbox drops and counts the oldest events of the largest queue`() async throws {
+    @Test func `a full outbox drops and counts the oldest events in the largest queue`() async throws {
         try await withOutbox(maxBytes: 100_000) { outbox, _ in
             try await outbox.add(events: [event(0, for: bot, at: .now - 99)])
             try await outbox.add(events: (1...12).map { event($0, size: 10_000, at: .now - 50 + Double($0)) })

@@ -20,7 +20,7 @@ import Testing
 
     private let start = Date(timeIntervalSince1970: 1_800_000_000)
 
-    /// A window with one claim, whose events are numbered from 0.
+    /// Returns a window holding one batch of events, numbered from 0.
     private func window(ages: [TimeInterval]) -> SendWindow<Event> {
         var window = SendWindow<Event>()
         let events = ages.enumerated().map { Event(id: $0, age: $1) }
@@ -28,7 +28,9 @@ import Testing
         return window
     }
 
-    /// Sends a backlog in rounds whose events finish together, and returns the number sent in each round.
+    /// Sends a backlog in rounds and returns the number of events sent in each.
+    ///
+    /// All events in a round finish at the same time.
     private func windowSizes(forRounds rounds: [Outcome]) -> [Int] {
         var window = window(ages: Array(repeating: 60, count: 200))
         var now = start

@@ -42,7 +42,9 @@ extension Outbox {
     }
 }
 
-/// Runs `body` with a store on a dedicated server, authenticated as the user that `acl` creates, if any.
+/// Runs `body` with a store on a dedicated server.
+///
+/// If `acl` isn't empty, the store authenticates as the user it creates.
 func withRedisStore(acl: [String] = [], _ body: (RedisStore, RedisServer) async throws -> Void) async throws {
     try await withRedisServer { server in
         var endpoint = RedisEndpoint(host: "127.0.0.1", port: server.port)

@@ -59,7 +59,9 @@ struct Vector {
             """
     )
 
-    /// WeCom's URL verification, whose Base64 key has nonzero trailing bits.
+    /// A WeCom URL verification request.
+    ///
+    /// Its Base64 key has nonzero trailing bits.
     static let weComCheck = Vector(
         aesKey: weComKey,
         receiver: "wx5823bf96d3bd56c7",
@@ -92,7 +94,7 @@ struct Vector {
             """
     )
 
-    /// The length counts bytes, not characters.
+    /// A non-ASCII message, to check that the length is in bytes rather than characters.
     static let chinese = Vector(
         aesKey: "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFG",
         receiver: "wxb11529c136998cb6",

@@ -6,7 +6,7 @@ import Testing
 @testable import Callbacks
 @testable import HTTPServer
 
-/// An example request from the documentation, which tests can modify.
+/// A customizable request based on the examples in WeChat's documentation.
 private struct Push {
     var token = "AAAAA"
     var aesKey: String? = Vector.weChatKey

@@ -23,7 +23,7 @@ import Testing
         }
     }
 
-    @Test func `a module of another version gets a 404 that is not cached`() async throws {
+    @Test func `a module from another version gets a 404 that is not cached`() async throws {
         try await TestServer.with { node in
             let response = try await node.get("/console/0000000000000000/Shell/main.js")
 

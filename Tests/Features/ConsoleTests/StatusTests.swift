@@ -33,7 +33,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `concerns are grouped and sorted by severity`(isLeader: Bool) async throws {
+    func `problems are grouped and sorted by severity`(isLeader: Bool) async throws {
         try await TestServer.with { node in
             if !isLeader {
                 node.fake.with { $0.snapshot.node.holder?.incarnation += 1 }
@@ -60,7 +60,7 @@ import Testing
         }
     }
 
-    @Test func `apps that were rejected for different addresses are separate concerns`() async throws {
+    @Test func `apps that were rejected for different addresses are reported separately`() async throws {
         try await TestServer.with { node in
             node.failFetch(for: "crm", losingToken: true, address: "203.0.113.1")
             node.failFetch(for: "hr", losingToken: true, address: "203.0.113.2")

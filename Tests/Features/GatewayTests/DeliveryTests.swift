@@ -10,10 +10,10 @@ import WeChatSimulator
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// A call reaches WeChat at most once, and the caller gets either the complete response or an error.
+/// Checks that a call reaches WeChat at most once, and the caller gets either the complete response or an error.
 @Suite(.serialized) struct DeliveryTests {
     @Test(arguments: [(100, false), (200_000, false), (700_000, true), (20 << 20, false)])
-    func `a call with up to 20 MB of body is retried after a token refresh`(size: Int, isChunked: Bool) async throws {
+    func `a body of up to 20 MB is retried after a token refresh`(size: Int, isChunked: Bool) async throws {
         let file = Crypto.randomBytes(size)
         try await TestServer.withSimulatorAndToken { node, wechat in
             let response = try await uploadWithDeadToken(file, isChunked: isChunked, at: node, wechat)

@@ -31,7 +31,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `the calls of all clients share a connection to WeChat, and are counted`() async throws {
+    @Test func `calls from all clients share a connection to WeChat and are counted`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             _ = try await node.post("//cgi-bin/echo", "body", key: "bot-key")
             let connectionCount = wechat.connections
@@ -141,7 +141,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a token prefix that an error page echoes is masked`() async throws {
+    @Test func `a token prefix echoed by an error page is masked`() async throws {
         let page = "HTTP/1.1 404 Not Found\r\nContent-Length: 18\r\n\r\n=0123456789abcdef."
         try await TestServer.withStalledWeChat(sending: page) { node in
             node.fake.setToken("0123456789abcdefghij", of: "wx1")

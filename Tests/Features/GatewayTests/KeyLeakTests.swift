@@ -3,7 +3,7 @@ import Testing
 
 @testable import ServerFixtures
 
-/// A key in an unusual place reaches neither WeChat nor the log.
+/// Checks that a misplaced key never reaches WeChat or the log.
 @Suite struct KeyLeakTests {
     private static let key = "a-long-Name42Bot-key"
     private let client = TestConfiguration.client("a-long-Name42Bot", "apps: [wx1], can: [call, login], calls: [/wxa/]")

@@ -116,7 +116,7 @@ import WeChatSimulator
 
     @Test func `thousands of logins per second from one server are not rate limited`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, _ in
-            // These open a window that lasts an hour, so that the test does not depend on the machine's speed.
+            // Record the calls an hour in the future, so that the window can't expire during the test.
             let server = try #require(IPAddress("10.0.0.1"))
             for _ in 1...5000 {
                 _ = node.server.gateway.keylessCalls.limiter.admits(server, at: .now + .seconds(3600))
@@ -127,7 +127,7 @@ import WeChatSimulator
 
     @Test func `the rate limit applies to each address separately`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, _ in
-            // Use up the next hour, so that the test does not depend on the machine's speed.
+            // Exhaust the limit for the next hour, so that the test doesn't depend on timing.
             let flooder = try #require(IPAddress("10.0.0.1"))
             for _ in 1...KeylessCalls.maxCallsPerSecond {
                 _ = node.server.gateway.keylessCalls.limiter.admits(flooder, at: .now + .seconds(3600))
@@ -137,10 +137,10 @@ import WeChatSimulator
         }
     }
 
-    @Test func `hanging keyless calls do not use up the slots of authenticated clients`() async throws {
+    @Test func `hanging keyless calls do not take slots from authenticated clients`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, wechat in
             wechat.arm(SimulatedFault(.hang, endpoint: .userInfo))
-            // One address may have only half of the slots.
+            // A single address can only use half of the slots.
             let hanging = try await node.connect(times: 64)
             for (index, connection) in hanging.enumerated() {
                 connection.write(http("GET \(userInfo)", ["X-Forwarded-For: 10.0.0.\(index % 2)"]))

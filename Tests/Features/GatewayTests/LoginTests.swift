@@ -117,7 +117,7 @@ import WeChatSimulator
         try await TestServer.withSimulator(clients: clients) { node, _ in
             for request in requests {
                 var bodies: Set<String> = []
-                // All but the last exist. Each is as long as "APP", so that Content-Length stays correct.
+                // Only "zzz" is unknown. All names are the same length as "APP", to keep Content-Length correct.
                 for name in ["wxK", "crm", "ww1", "zzz"] {
                     let reply = try await node.send(request.replacing("APP", with: name))
                     bodies.insert(reply.body)
@@ -201,7 +201,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a successful login clears an address alarm that a login raised`() async throws {
+    @Test func `a successful login clears an address alarm raised by a login`() async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             wechat.arm(SimulatedFault(.error(40164), times: 1))
             _ = try await node.get(login())
@@ -212,7 +212,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a successful login does not clear an address alarm that another call raised`() async throws {
+    @Test func `a successful login does not clear an address alarm raised by another call`() async throws {
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             wechat.arm(SimulatedFault(.error(40164), times: 2))
             _ = try await node.get(login())

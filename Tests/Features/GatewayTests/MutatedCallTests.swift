@@ -56,7 +56,7 @@ import Testing
         return reachedCount
     }
 
-    /// Checks that nginx saw a path that the client may call, and exactly one token, which is ours.
+    /// Checks that nginx received an allowed path, and that the only token in the query is the gateway's.
     private func checkEcho(_ echo: String, for client: String, label: Comment) throws {
         let words = echo.split(separator: " ").map(String.init)
         try #require(words.count == 3, label)
@@ -85,7 +85,9 @@ import Testing
 
         var random: SplitMix64
 
-        /// A target with one to three mutations, most often in the path and least often in the pass.
+        /// Returns a target with one to three mutations.
+        ///
+        /// The path is the most likely part to be mutated, and the pass is among the least likely.
         mutating func makeTarget(with pass: String) -> String {
             let path = pick(Self.prefixes) + pick(Self.paths)
             var parts: [[String]] = [path, "?access_token=", pass, "&a=b"].map { $0.map(String.init) }

@@ -114,13 +114,13 @@ import Testing
         #expect(sent == ["0 raised credentials-rejected"])
     }
 
-    @Test func `losing the store does not clear the alarm about the leader`() {
+    @Test func `losing the store does not clear the no-leader alarm`() {
         let sent = messages(about: .noLeader, replacedBy: .storeUnreachable(cause: nil))
 
         #expect(sent == ["60 raised no-leader", "160 raised redis-unreachable"])
     }
 
-    @Test func `losing the token does not clear the alarm about its ticket`() {
+    @Test func `losing the token does not clear the ticket alarm`() {
         let sent = messages(about: .noToken(shopTicket, nil), replacedBy: noToken)
 
         #expect(sent == ["60 raised no-token", "160 raised no-token"])
@@ -166,9 +166,9 @@ import Testing
 
     /// Polls an `AlarmTracker` every five seconds, and returns "SECOND STATE KIND" for each report that is due.
     /// - Parameters:
-    ///   - end: The second at which to stop.
-    ///   - following: The seconds in which another node leads, and so owns the alarms.
-    ///   - failingBefore: The second from which the webhook works.
+    ///   - end: The time to stop, in seconds.
+    ///   - following: The period when another node is the leader and owns the alarms.
+    ///   - failingBefore: Webhook requests fail until this time.
     ///   - alarms: The core's alarms at each second.
     ///   - posted: The other alarms at each second.
     private func messages(

@@ -2,7 +2,7 @@ import Alarms
 import Testing
 
 @Suite struct DebouncerTests {
-    @Test func `a failure is reported after the delay, which every success restarts`() {
+    @Test func `a failure is reported after a delay, and a success resets the timer`() {
         let start = ContinuousClock.now
         var debouncer = Debouncer(delay: .seconds(2))
         let checks = ["a", "b", nil, "c", "d", "e", nil]

@@ -22,7 +22,7 @@ import Testing
         }
     }
 
-    /// A `node` section that serves `NAME.pem`, with any further keys.
+    /// Returns a `node` section that serves `NAME.pem`, plus any extra YAML settings.
     private func node(serving name: String, key: String = "leaf", _ keys: String = "") -> String {
         "node: { tls: { certificate: \(name).pem, key: \(key).pem.key }, \(keys) }\n"
     }
@@ -33,7 +33,7 @@ import Testing
         return "cluster: { redis: 'rediss://localhost', secret: { env: S }, redis-tls: \(files) }\n"
     }
 
-    @Test func `a certificate without its chain is a warning`() async throws {
+    @Test func `a certificate without its chain produces a warning`() async throws {
         try await withFiles { files in
             let configuration = try read(node(serving: "leaf"), in: files.folder)
 
@@ -60,7 +60,7 @@ import Testing
         }
     }
 
-    @Test func `a certificate that expires soon is a warning`() async throws {
+    @Test func `a certificate that expires soon produces a warning`() async throws {
         try await withFiles { files in
             _ = try await Certificate.make(in: files.sandbox, as: "old", days: 3)
 

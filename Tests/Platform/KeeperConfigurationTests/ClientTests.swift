@@ -3,7 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 import Testing
 
-/// A client may do only what is listed.
+/// Checks that a client gets only the access it is configured with.
 @Suite struct ClientTests {
     private let otherDigest = Crypto.sha256("other".utf8)
     private let bot: Client

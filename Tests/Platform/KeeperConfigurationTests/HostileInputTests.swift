@@ -2,33 +2,33 @@ import KeeperConfiguration
 import Localization
 import Testing
 
-/// No input can crash or hang the reader, or leak unsafe text into an error message.
+/// Checks that no input can crash or hang the reader, or leak unsafe text into an error message.
 @Suite struct HostileInputTests {
     private static let nested = String(repeating: "{a: ", count: 60) + "b" + String(repeating: "}", count: 60)
     private static let nestedKeys = String(repeating: "? ", count: 60) + "a\n"
 
     /// Add any input that has crashed or stalled the reader.
     private static let inputs: [String] = [
-        // These are not a configuration at all.
+        // Not a configuration at all.
         "\0",
         "[]",
         "text",
         "cluster:\n\tredis: x\n  name: \"",
         "cluster:\n00\tredis: x\ncluster:\n00\tredis: x",
 
-        // These expand or nest excessively.
+        // Excessive expansion or nesting.
         "a: &a [x, x]\nb: &b [*a, *a]\nc: &c [*b, *b]\ncluster: *c",
         "apps: " + String(repeating: "[", count: 100_000),
         String(repeating: "- ", count: 100_000),
         "node: { id: '\(String(repeating: "${S}", count: 100_000))' }",
 
-        // These have keys that are not scalars.
+        // Non-scalar keys.
         "? [a, b]\n: 1",
         nestedKeys + nestedKeys,
         "{ ? \(nested) , ? \(nested) }",
         "\(nested): 1\n\(nested): 1",
 
-        // These have control characters, or extreme numbers and addresses.
+        // Control characters, extreme numbers and unusual addresses.
         #"cluster: { name: "a\u001b[2Jb\n", redis: "redis://h\r\nX: y", "\e\n": 1 }"#,
         "cluster: { lease: { ttl: 99999999999999999999s } }",
         "wechat: { overlap: -1s, watch: 1e400s, timeout: 0.0000000001ms }",
@@ -36,7 +36,7 @@ import Testing
         cluster("rediss://:p@[2001:db8::1%25eth0]:6380/15?x=y#z"),
     ]
 
-    /// The argument is an index, because a test's arguments are printed in full.
+    /// Takes an index rather than the input, because test arguments are printed in full.
     @Test(arguments: inputs.indices)
     func `hostile input gets short printable errors`(index: Int) {
         let found = errors(Self.inputs[index])

@@ -9,7 +9,7 @@ import Testing
 
 /// Parsing of valid configurations.
 @Suite struct ReadingTests {
-    // MARK: The sections
+    // MARK: Sections
 
     private func readEverySection() throws -> Configuration {
         let yaml = """
@@ -98,7 +98,7 @@ import Testing
         ("alarms: { webhook: { value: 'http://far/' } }", "Use https://"),
         (cluster("redis://far"), "cannot reach"),
     ])
-    func `risky settings are warnings`(yaml: String, warning: String) throws {
+    func `risky settings produce warnings`(yaml: String, warning: String) throws {
         expectOne(try read(yaml).warnings, containing: warning)
     }
 
@@ -168,8 +168,8 @@ import Testing
         #expect(before.sectionsNeedingRestart(for: after) == ["cluster", "node", "wechat"])
     }
 
-    /// If this fails for a new key, compare it in `Configuration+Reload.swift`, and then count it here.
-    @Test func `a reload compares every section and every key of the schedule`() throws {
+    /// If you add a key, compare it in `Configuration+Reload.swift` and then update the count here.
+    @Test func `a reload compares every section and every schedule setting`() throws {
         let configuration = try read("")
 
         #expect(Mirror(reflecting: configuration).children.count == 8)

@@ -16,7 +16,7 @@ import Testing
     func `a URL parses into an endpoint`(url: String, expected: RedisEndpoint) throws {
         let route = try read(cluster(url), ["P": "/#?%41@ ${S}", "H": "h:7"]).cluster?.redis
 
-        guard case .address(let endpoint) = route else { throw LabError("not one server") }
+        guard case .address(let endpoint) = route else { throw LabError("expected a single server") }
         #expect(endpoint == expected)
     }
 

@@ -3,12 +3,12 @@ import Testing
 
 @testable import KeeperConfiguration
 
-/// The documentation matches the configuration reader.
+/// Checks that the documentation matches the configuration reader.
 @Suite struct ReferenceTests {
-    /// The reference explains these once, not under each secret.
+    /// These keys are documented once rather than under every secret.
     private static let secretKeys = ["file", "env", "value", "sha256"]
 
-    @Test func `the reference lists every key that is read`() throws {
+    @Test func `the reference lists every supported key`() throws {
         let documented = try documentedKeys()
 
         let undocumented = try supportedKeys().filter { key in
@@ -19,7 +19,7 @@ import Testing
         #expect(undocumented.isEmpty, "add these to docs/keys.md")
     }
 
-    @Test func `every key in the reference is read`() throws {
+    @Test func `every key in the reference is supported`() throws {
         let unread = try Set(documentedKeys()).subtracting(supportedKeys())
 
         #expect(unread.isEmpty)

@@ -8,7 +8,7 @@ import Testing
     private static let aesKey = "SECRET" + String(repeating: "A", count: 37)
     private static let ownAESKey = "SECRET" + String(repeating: "B", count: 37)
 
-    /// Together, the samples use every setting, in the form in which it is serialized.
+    /// Samples that cover every setting in its serialized form.
     ///
     /// Every secret contains the word SECRET.
     private static let apps = [
@@ -35,7 +35,7 @@ import Testing
 
     // MARK: Writing
 
-    /// `ReferenceTests` ensures that the documented keys are exactly those that are read.
+    /// Relies on `ReferenceTests` to check that the documented keys match the supported ones.
     @Test func `the samples use every setting`() throws {
         let apps = try (Self.apps + ["{\(Self.fileOnlySettings)}"]).map(json)
         let used = keyPaths(in: .list(apps), at: "apps") + keyPaths(in: try json(Self.client), at: "clients[]")
@@ -48,13 +48,13 @@ import Testing
     }
 
     @Test(arguments: apps)
-    func `an app is written as it was read`(sample: String) throws {
+    func `an app round-trips`(sample: String) throws {
         let settings = try json(sample)
 
         #expect(text(settings.app(id: appid)?.settings(withSecrets: true)) == text(settings))
     }
 
-    @Test func `file-only settings are written as they were read`() throws {
+    @Test func `file-only settings round-trip`() throws {
         let configuration = try read(cluster("redis://localhost") + "node: { id: a }\n" + app(Self.fileOnlySettings))
         let written = configuration.apps[0].settings(withSecrets: true)
 
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test func `a client is written as it was read`() throws {
+    @Test func `a client round-trips`() throws {
         let settings = try json(Self.client)
 
         #expect(text(settings.client(id: "shop")?.settings) == text(settings))
@@ -76,10 +76,10 @@ import Testing
         #expect(!text(app.settings(withSecrets: false)).contains("SECRET"))
     }
 
-    // MARK: Sending settings back
+    // MARK: Resubmitting settings
 
     @Test(arguments: apps + [#"{"secret": "the-SECRET-of-the-app"}"#])
-    func `sending an app back changes nothing`(sample: String) throws {
+    func `resubmitting an app changes nothing`(sample: String) throws {
         let stored = try json(sample)
         let shown = try #require(stored.app(id: appid)).settings(withSecrets: false)
 
@@ -87,7 +87,7 @@ import Testing
     }
 
     @Test(arguments: [client, #"{"can": ["admin"]}"#])
-    func `sending a client back changes nothing`(sample: String) throws {
+    func `resubmitting a client changes nothing`(sample: String) throws {
         let stored = try json(sample)
         let shown = try #require(stored.client(id: "shop")).settings
 
@@ -129,7 +129,7 @@ import Testing
         try JSON.decode(from: text.utf8)
     }
 
-    /// A failed comparison of two `JSONValue`s would not show their contents.
+    /// Encodes a value as text, so that a failed comparison shows its contents.
     private func text(_ value: JSONValue?) -> String {
         String(utf8: JSON.encode(value))
     }

@@ -2,15 +2,15 @@ import KeeperConfiguration
 import TestSupport
 import Testing
 
-/// The AppSecret of the app `wx1`, and the value of the variable `S`.
+/// The AppSecret for `wx1`, also available as the environment variable `S`.
 let secret = "k3b9x7q2m5w8r4t6"
 
-/// Supplies one valid app, so that a test's YAML can be about something else.
+/// Environment variables that define one valid app, so tests can leave it out of their YAML.
 let oneApp = ["WXKEEPER_APPID": "wx1", "WXKEEPER_APPSECRET": secret, "S": secret]
 
 // MARK: Reading
 
-/// Reads `yaml` with the variables of `oneApp` and any others.
+/// Parses `yaml` using the `oneApp` environment plus `variables`.
 func read(
     _ yaml: String,
     _ variables: [String: String] = [:],
@@ -30,7 +30,7 @@ func errors(_ yaml: String, _ variables: [String: String] = [:], in folder: Stri
     }
 }
 
-/// Expects exactly one problem, whose English text contains `text`.
+/// Checks that there is exactly one problem and that its English message contains `text`.
 func expectOne(_ problems: [Problem], containing text: String, sourceLocation: SourceLocation = #_sourceLocation) {
     #expect(problems.count == 1, "\(problems)", sourceLocation: sourceLocation)
     #expect(problems.first?.description.contains(text) == true, "\(problems)", sourceLocation: sourceLocation)
@@ -38,17 +38,17 @@ func expectOne(_ problems: [Problem], containing text: String, sourceLocation: S
 
 // MARK: Writing
 
-/// A `cluster` section with this Redis URL and any further keys.
+/// Returns a `cluster` section with the given Redis URL and extra settings.
 func cluster(_ redis: String, _ keys: String = "") -> String {
     "cluster: { redis: '\(redis)', secret: { env: S }, \(keys) }\n"
 }
 
-/// An `apps` section that gives the app of `oneApp` further keys.
+/// Returns an `apps` section that adds settings to `wx1`.
 func app(_ keys: String) -> String {
     "apps: [{ appid: wx1, \(keys) }]\n"
 }
 
-/// A `clients` section with one valid client that has further keys.
+/// Returns a `clients` section with one valid client and the given extra settings.
 func client(_ keys: String) -> String {
     "clients: [{ id: shop, key: { env: S }, apps: all, \(keys) }]\n"
 }

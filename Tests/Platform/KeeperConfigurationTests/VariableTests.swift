@@ -3,7 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 import Testing
 
-/// The `WXKEEPER_…` variables, with a file and without one.
+/// Tests the `WXKEEPER_…` environment variables, with and without a configuration file.
 @Suite struct VariableTests {
     @Test func `two variables are enough to configure a single node`() throws {
         let configuration = try Configuration(file: nil, environment: oneApp)
@@ -63,7 +63,7 @@ import Testing
         #expect(configuration.clients == [Client(defaultKey: Secret(secret))])
     }
 
-    @Test func `an unknown variable is a warning unless the file or Kubernetes uses it`() throws {
+    @Test func `an unknown variable produces a warning unless the file or Kubernetes uses it`() throws {
         let variables = ["WXKEEPER_REDIS_URL": "x", "WXKEEPER_SERVICE_HOST": "x", "WXKEEPER_MINE": "x"]
 
         let configuration = try read("node: { id: '${WXKEEPER_MINE}' }", variables)

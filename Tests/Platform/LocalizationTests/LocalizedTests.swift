@@ -53,7 +53,7 @@ import Testing
         #expect(Language(environment: ["WXKEEPER_LANG": "", "LANG": "zh_CN.UTF-8"]) == .chinese)
     }
 
-    @Test func `a sentence is the summary and the advice`() {
+    @Test func `a sentence joins the summary and the advice`() {
         let summary = Localized(en: "method not allowed", zh: "请求方法不对")
         let advice = Localized(en: "use POST", zh: "请使用 POST")
         let message = Message(code: "wrong-method", severity: .info, summary: summary, advice: advice)

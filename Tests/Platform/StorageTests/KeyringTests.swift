@@ -14,7 +14,7 @@ import Testing
         #expect(other.hmac([1]) != new.hmac([1]))
     }
 
-    @Test func `a secondary secret decrypts`() {
+    @Test func `a secondary secret can be used to decrypt`() {
         let encrypted = old.encrypt([1], context: "c")
 
         #expect(both.decrypt(encrypted, context: "c") == [1])

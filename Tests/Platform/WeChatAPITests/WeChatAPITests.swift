@@ -97,7 +97,7 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         }
     }
 
-    // MARK: The route
+    // MARK: Routing
 
     @Test func `a fallback is used immediately if nothing was sent, and on the next call after a 502`() async throws {
         try await SimulatorServer.run(apps: apps) { first in
@@ -134,7 +134,7 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         }
     }
 
-    @Test func `the password of a malformed proxy is never quoted`() async throws {
+    @Test func `an error never includes the password from a malformed proxy URL`() async throws {
         let api = try makeAPI(closedPort, proxy: "http://me:hunter22@a:b")
         let outcome = String(describing: await api.fetch(shop, .classic, before: distantDeadline))
 
@@ -207,12 +207,14 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         }
     }
 
-    /// Fetches a token from a WeChat that responds with this error, and returns the rejection.
+    /// Makes a token fetch fail with the given error, and returns the rejection.
     private func rejection(errcode: Int, errmsg: String) async throws -> Rejection {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.body(#"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"#), endpoint: .token))
             let outcome = try await makeAPI(wechat.url).fetch(shop, .classic, before: distantDeadline)
-            guard case .rejected(let rejection) = outcome else { throw LabError("not refused: \(outcome)") }
+            guard case .rejected(let rejection) = outcome else {
+                throw LabError("expected a rejection, got \(outcome)")
+            }
             return rejection
         }
     }

@@ -9,19 +9,19 @@ import TestSupport
 @testable import HTTPServer
 @testable import KeeperServer
 
-/// The server's pipeline for one connection, where the test controls the socket, the clock and the router.
+/// The server's pipeline for a single connection, with a fake socket, clock and router.
 final class EmbeddedConnection {
     let channel = EmbeddedChannel()
     let socket = FakeSocket()
     let router = FakeRouter()
     let connection: Connection
 
-    /// Runs `body` with a connection to a server that has this configuration and does not listen.
+    /// Runs `body` with an embedded connection to a new server.
     static func with(_ yaml: String = TestConfiguration.standard, _ body: (EmbeddedConnection) throws -> Void) throws {
         try withServer(yaml) { server in try with(server, body) }
     }
 
-    /// Runs `body` with a server that has this configuration and does not listen.
+    /// Runs `body` with a new server, without binding a port.
     static func withServer(_ yaml: String = TestConfiguration.standard, _ body: (KeeperServer) throws -> Void) throws {
         let configuration = try Configuration(yaml: yaml)
         let fake = FakeNode(configuration)
@@ -38,7 +38,7 @@ final class EmbeddedConnection {
         let caller = try EmbeddedConnection(to: server)
         defer {
             caller.channel.close(promise: nil)
-            // TLS waits a moment for the other side to close too.
+            // The TLS handler waits briefly for the peer to close its side.
             caller.wait(.seconds(1))
         }
         return try body(caller)
@@ -80,7 +80,7 @@ final class EmbeddedConnection {
 
     // MARK: Router side
 
-    /// Writes a whole response.
+    /// Writes a complete response.
     func respond(_ body: String = "{}") {
         beginResponse(headers: ["Content-Length": String(body.utf8.count)])
         continueResponse(body)

@@ -12,12 +12,16 @@ import TestSupport
 
 @testable import KeeperCore
 
-/// A leader with a manual clock, whose credentials start as `token-ID` with an hour left.
+/// A fake leader with a manual clock.
+///
+/// Each credential starts out as `token-ID` and expires in an hour.
 final class FakeNode: NodeAPI {
     struct State {
         var snapshot: Snapshot
         var now = Instant.seconds(100)
-        /// The result of `refresh`, or nil to have it append `-new` to a token that is still current.
+        /// A stubbed response for `refresh`.
+        ///
+        /// If nil, forcing a refresh or reporting the current token appends `-new` to the token.
         var refreshResponse: RefreshResponse?
         /// While this is true, `refresh` does not return.
         var isHoldingRefreshes = false
@@ -59,7 +63,7 @@ final class FakeNode: NodeAPI {
         }
     }
 
-    // MARK: For tests
+    // MARK: Test controls
 
     var refreshRequests: [RefreshRequest] { with { $0.refreshRequests } }
     var addressRejections: [AppID: FetchFailure] { with { $0.addressRejections } }
@@ -75,7 +79,7 @@ final class FakeNode: NodeAPI {
         current.withLock { body(&$0) }
     }
 
-    /// - Parameter id: an appid, or for a ticket `APPID#TYPE`.
+    /// - Parameter id: An appid, or `APPID#TYPE` for a ticket.
     func changeCredential(_ id: String, _ change: (inout CredentialState) -> Void) {
         with { state in
             guard var credential = state.snapshot.credentials[CredentialID(parsing: id)] else { return }
@@ -111,7 +115,7 @@ final class FakeNode: NodeAPI {
         with { $0.snapshot = Snapshot(node: $0.snapshot.node, credentials: credentials) }
     }
 
-    /// Makes every later report return the app's current token, marked as still valid.
+    /// Makes all subsequent reports return the app's current token, marked as still valid.
     func stubStillValidResponse(for id: String) {
         with { state in
             guard let credential = state.snapshot.credentials[CredentialID(parsing: id)]?.credential else { return }
@@ -149,7 +153,7 @@ final class FakeNode: NodeAPI {
 
     var registryState: Registrar.State { Registrar.State(registry: Registry(file: directory.value.configuration)) }
 
-    /// Changes are tested with real nodes.
+    /// Always throws, because registry changes are tested against real nodes.
     func make(_ request: ChangeRequest) throws(ChangeRejection) -> ChangeReceipt {
         throw .definedInFile
     }

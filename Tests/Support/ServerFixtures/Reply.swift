@@ -1,9 +1,9 @@
 import Basics
 
-/// A response as the caller sees it.
+/// An HTTP response received by a test client.
 struct Reply: Sendable {
     let statusLine: String
-    /// Each is `Name: value`.
+    /// The header lines, in the form `Name: value`.
     let headers: [String]
     var body = ""
 
@@ -30,7 +30,7 @@ struct Reply: Sendable {
     var errmsg: String { self["errmsg"] ?? "" }
     var text: String { ([statusLine] + headers + [body]).joined(separator: "\n") }
 
-    /// A member of the JSON body, as text.
+    /// Returns a top-level field from the JSON body as a string.
     subscript(name: String) -> String? {
         JSON.fields(body.utf8)?.first { $0.name == name }?.value
     }

@@ -21,7 +21,7 @@ func basicAuthorization(_ user: String, _ password: String) -> String {
     "Authorization: Basic " + Data("\(user):\(password)".utf8).base64EncodedString()
 }
 
-/// Requests that many tests send.
+/// Commonly used requests.
 enum Requests {
     /// A request that is served on the event loop.
     static let read = http("GET /token", key: "shop-key")

@@ -1,11 +1,13 @@
 import Basics
 import TestSupport
 
-/// Pieces of a configuration file, which tests join with `+`.
+/// Configuration file fragments that can be concatenated.
 enum TestConfiguration {
     static let appSecret = "0123456789abcdef0123456789abcdef"
 
-    /// The node and its apps; at least one `client` must follow.
+    /// The `node` and `apps` sections.
+    ///
+    /// You must append at least one `client`.
     static let apps = """
         node: { id: a, trusted-proxies: [127.0.0.1] }
         apps:
@@ -24,7 +26,9 @@ enum TestConfiguration {
     /// Like `apps`, but the node does not trust 127.0.0.1 as a proxy.
     static let appsWithoutTrustedProxy = apps.replacing("127.0.0.1", with: "10.0.0.2")
 
-    /// The apps and the usual clients; more clients may follow.
+    /// The standard apps and clients.
+    ///
+    /// You can append more clients.
     static let standard = [
         apps,
         client("shop", "apps: [wx1]"),
@@ -41,7 +45,7 @@ enum TestConfiguration {
         return standard.replacing("id: a,", with: "id: a, \(tls),")
     }
 
-    /// An entry of `clients` whose key is `ID-key`.
+    /// Returns a `clients` entry with the key `ID-key`.
     static func client(_ id: String, _ settings: String) -> String {
         let hash = Crypto.sha256("\(id)-key".utf8).hex
         return "  - { id: \(id), key: { sha256: \(hash) }, \(settings) }\n"

@@ -6,14 +6,16 @@ import NIOSSL
 import Synchronization
 import TestSupport
 
-/// The client side of a real connection, which closes on deinit.
+/// The client side of a real TCP connection.
+///
+/// The connection is closed on deinit.
 final class TestConnection: Sendable {
     enum Options {
         /// Reads everything, and closes when the server does.
         case standard
-        /// Keeps sending after the server half-closes, with a small send buffer.
+        /// Uses a small send buffer and keeps sending after the server half-closes.
         case uploading
-        /// Reads only on demand, with a small receive buffer.
+        /// Uses a small receive buffer and only reads on demand.
         case notReading
     }
 
@@ -22,7 +24,7 @@ final class TestConnection: Sendable {
 
     /// - Parameters:
     ///   - certificate: the path of the server's certificate, or nil for plain HTTP.
-    ///   - address: one of the loopback addresses.
+    ///   - address: the loopback address to connect from.
     init(
         port: Int,
         trusting certificate: String?,
@@ -75,7 +77,9 @@ final class TestConnection: Sendable {
         channel.writeAndFlush(ByteBuffer(string: text), promise: nil)
     }
 
-    /// Waits until all of the text is written to the socket, and throws on a broken pipe.
+    /// Writes the text and waits for the write to complete.
+    ///
+    /// Throws on a broken pipe.
     func writeAll(_ text: String) async throws {
         try await channel.writeAndFlush(ByteBuffer(string: text))
     }

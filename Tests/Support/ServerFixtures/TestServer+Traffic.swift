@@ -6,7 +6,7 @@ import TestSupport
 @testable import KeeperServer
 
 extension TestServer {
-    /// Runs `body` with a node that records its traffic, in front of a scripted WeChat.
+    /// Runs `body` with a scripted WeChat upstream and traffic recording enabled.
     static func withRecording(
         clients: String = TestConfiguration.gatewayClients,
         responding script: @escaping ScriptedWeChat.Script = ScriptedWeChat.success,
@@ -30,7 +30,7 @@ extension TestServer {
         }
     }
 
-    /// Waits until the call log has at least `count` calls, and returns it.
+    /// Returns the call log once it contains at least `count` calls.
     func calls(atLeast count: Int, _ query: String = "", headers: [String] = []) async throws -> CallsDocument {
         var document: CallsDocument?
         try await eventually("the log has \(count) calls", every: .milliseconds(200)) {
@@ -42,7 +42,7 @@ extension TestServer {
         return document!
     }
 
-    /// Waits until today's usage has at least `count` requests, and returns it.
+    /// Returns today's usage once it reaches `count` requests.
     func usage(atLeast count: Int, _ query: String = "") async throws -> UsageDocument {
         var document: UsageDocument?
         try await eventually("the usage has \(count) requests", every: .milliseconds(200)) {

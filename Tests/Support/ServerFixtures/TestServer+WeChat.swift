@@ -12,9 +12,13 @@ import WeChatSimulator
 @testable import HTTPServer
 @testable import KeeperServer
 
-/// Servers with a fake WeChat upstream, where `clients` are added to the standard clients.
+/// Helpers that start a server with a fake WeChat upstream.
+///
+/// Any `clients` you pass are added to the standard ones.
 extension TestServer {
-    /// The simulator knows `wx1` and `wxK`, but not the node's tokens.
+    /// Runs `body` with the WeChat simulator as the upstream.
+    ///
+    /// The simulator has the apps `wx1` and `wxK`, but doesn't accept the node's initial tokens.
     static func withSimulator(
         clients: String,
         _ body: (TestServer, SimulatorServer) async throws -> Void
@@ -75,7 +79,9 @@ extension TestServer {
         try await with(yaml(clients: TestConfiguration.gatewayClients, wechat: urls), limits: limits, body)
     }
 
-    /// Runs `body` with nginx as a TLS upstream, which responds with `reached PATH QUERY` using the normalized path.
+    /// Runs `body` with nginx as a TLS upstream.
+    ///
+    /// nginx responds with `reached PATH QUERY`, where `PATH` is the normalized path.
     static func withNginx(keepAlive: String, _ body: (TestServer, _ nginxPort: Int) async throws -> Void) async throws {
         try await Sandbox.with { sandbox in
             let port = try sandbox.port()
@@ -125,7 +131,9 @@ extension TestServer {
         try await post(Self.messageTarget, #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}"#)
     }
 
-    /// Fetches a pass for `wx1`, with a key that ends in a newline as it does when it is read from a file.
+    /// Fetches a pass for `wx1`.
+    ///
+    /// The key is sent with a trailing newline, as if it had been read from a file.
     func pass(for client: String = "bot") async throws -> String {
         let reply = try await get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=\(client)-key%0A")
         return try #require(reply["access_token"])
@@ -147,7 +155,10 @@ extension TestServer {
 }
 
 extension TestConfiguration {
-    /// Clients that can call: `bot` on a few paths, `wide` everywhere, `far` from elsewhere, and `slow` once a second.
+    /// Clients with the `call` permission.
+    ///
+    /// `bot` is restricted to a few paths, `far` to a remote network, and `slow` to one call per second. `wide` is
+    /// unrestricted.
     static let gatewayClients = [
         client("bot", "can: [call, refresh], apps: [wx1], calls: [/cgi-bin/message/, /cgi-bin/media/, /cgi-bin/echo]"),
         client("wide", "can: [call, refresh], apps: all"),

@@ -10,7 +10,7 @@ import Testing
 @testable import HTTPServer
 @testable import KeeperServer
 
-/// A real server on a free port, in front of a `FakeNode`.
+/// A real server that listens on a free port and is backed by a `FakeNode`.
 struct TestServer: Sendable {
     enum Transport: CaseIterable {
         case plain
@@ -22,12 +22,12 @@ struct TestServer: Sendable {
     let log: LogRecorder
     let port: Int
     let services: ServiceGroup
-    /// The path of the certificate that `connect` trusts; nil for plain HTTP.
+    /// The path to the certificate that `connect` trusts, or nil for plain HTTP.
     var certificate: String?
 
     var url: String { "http://127.0.0.1:\(port)" }
 
-    /// Runs `body` while a server with this configuration listens.
+    /// Starts a server with the given configuration and runs `body` against it.
     static func with(
         _ yaml: String = TestConfiguration.standard,
         limits: ConnectionLimits = ConnectionLimits(),
@@ -60,7 +60,9 @@ struct TestServer: Sendable {
         }
     }
 
-    /// Runs `body` with the standard configuration, and with a new certificate if the transport needs one.
+    /// Runs `body` against a server with the standard configuration.
+    ///
+    /// Generates a certificate if the transport is TLS.
     static func with(over transport: Transport, _ body: (TestServer) async throws -> Void) async throws {
         guard transport == .tls else { return try await with(TestConfiguration.standard, body) }
         try await Sandbox.with { sandbox in
@@ -93,7 +95,7 @@ struct TestServer: Sendable {
         try await TestConnection(port: port, trusting: certificate, options: options, from: address)
     }
 
-    /// Opens connections that send nothing.
+    /// Opens `count` idle connections.
     func connect(times count: Int) async throws -> [TestConnection] {
         var connections: [TestConnection] = []
         for _ in 0..<count {
@@ -102,7 +104,7 @@ struct TestServer: Sendable {
         return connections
     }
 
-    /// How many lines of the log contain the text.
+    /// Returns the number of log lines that contain `text`.
     func logLineCount(containing text: String) -> Int {
         log.lines.count { $0.contains(text) }
     }
@@ -128,7 +130,7 @@ extension ConnectionLimits {
 }
 
 extension TestServer {
-    /// Uses up a client's reads for the next hour, so that a test does not depend on the machine's speed.
+    /// Exhausts a client's read limit for the next hour, so that tests don't depend on timing.
     func exhaustReadLimit(for id: String) throws {
         let client = try #require(server.resources.directory.value.client(id: id))
         _ = server.resources.limiter.tryToAdmit(client, .reads, at: .now + .seconds(3600))

@@ -5,7 +5,9 @@ import Storage
 import TestSupport
 
 extension Traffic {
-    /// Uses SQLite in `folder`, which is not accessed until this is run or queried.
+    /// Creates an instance backed by a SQLite database in `folder`.
+    ///
+    /// The folder isn't accessed until you run or query the instance.
     convenience init(_ configuration: Configuration, folder: String = "/nonexistent", log: LogRecorder = LogRecorder())
     {
         let store = SQLiteTrafficStore(folder: folder)

@@ -2,7 +2,9 @@ import Foundation
 import KeeperStore
 import TestSupport
 
-/// A store implementation, whose raw value is the server's executable if it has one.
+/// A store implementation.
+///
+/// For Redis and Valkey, the raw value is the name of the server executable.
 enum Backend: String {
     case file
     case redis = "redis-server"

@@ -9,11 +9,11 @@ import Testing
 let secret = Secret("cluster-secret-0123456789")
 let shop = CredentialID(AppID("wxshop"))
 
-// Their incarnations are too large for Lua's numbers, which cannot tell the two apart.
+// These incarnations are so large that Lua would round both to the same number.
 let alice = Member(name: NodeName("a"), incarnation: .max, address: "http://a:2130")
 let bob = Member(name: NodeName("b"), incarnation: .max - 1, address: "http://b:2130")
 
-/// The full name of one of the test cluster's keys.
+/// Returns a Redis key with the test cluster's prefix.
 func key(_ name: String) -> String {
     "wxkeeper:{test}:\(name)"
 }

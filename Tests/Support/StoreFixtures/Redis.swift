@@ -44,7 +44,9 @@ func withRedis(
     }
 }
 
-/// Inspects a Redis, and throws the `StoreError` that a node would report.
+/// Inspects a Redis server.
+///
+/// - Throws: The same `StoreError` a running node would report.
 func inspect(_ endpoint: RedisEndpoint, hasMirrors: Bool = false) async throws -> RedisInspection {
     do {
         return try await RedisInspection(
@@ -59,7 +61,7 @@ func inspect(_ endpoint: RedisEndpoint, hasMirrors: Bool = false) async throws -
     }
 }
 
-/// The `ACL SETUSER` command that the documentation gives for this user.
+/// Returns the documented `ACL SETUSER` command for a user.
 func documentedACL(for user: String) throws -> RedisCommand {
     let lines = try readFile(repositoryPath + "/docs/redis.md").split(separator: "\n")
     let command = lines.filter { $0.hasPrefix("ACL SETUSER \(user) ") }.joined()
@@ -67,7 +69,7 @@ func documentedACL(for user: String) throws -> RedisCommand {
 }
 
 extension RedisStore {
-    /// The link that carries the protocol's commands.
+    /// The link used for `StoreCommand`s.
     var mainLink: RedisLink { session.master.mainLink }
 }
 
@@ -88,7 +90,7 @@ extension RedisServer {
         try await send(command)
     }
 
-    /// Sends a command whose words are separated by spaces.
+    /// Splits `line` on spaces and sends it as a command.
     func send(line: String) async throws {
         try await send(line.components(separatedBy: " "))
     }

@@ -7,7 +7,9 @@ extension Store {
         try await perform(command, before: .soon)
     }
 
-    /// Sends a tick that reads the shop's record and takes a lease that is missing, unless `change` says otherwise.
+    /// Sends a tick.
+    ///
+    /// By default, it reads the `shop` record and acquires the lease if there isn't one. Use `change` to customize it.
     @discardableResult
     func tick(_ member: Member = alice, _ change: (inout Tick) -> Void = { _ in }) async throws -> StoreReply {
         var tick = Tick(member: member)
@@ -17,7 +19,7 @@ extension Store {
         return try await send(.tick(tick))
     }
 
-    /// Writes a credential together with a failure, and returns the record as it is afterwards.
+    /// Writes a credential and a failure, and returns the updated record.
     @discardableResult
     func put(
         _ credential: Credential = credential(version: 7),
@@ -34,7 +36,7 @@ extension Store {
         return try await send(.put(put)).writtenRecord
     }
 
-    /// Opens call 1 as Alice, who has seen the reply to `tick`.
+    /// Begins call 1 as Alice, using the revision and epoch from `tick`.
     @discardableResult
     func begin(
         _ id: CredentialID = shop,
@@ -52,7 +54,9 @@ extension Store {
         return try await perform(.begin(begin), before: deadline)
     }
 
-    /// Waits for the next hint, and returns false on timeout.
+    /// Waits for the next hint.
+    ///
+    /// Returns false on timeout.
     func nextHint() async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { await hints.contains { true } }

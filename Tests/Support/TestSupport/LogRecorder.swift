@@ -1,16 +1,16 @@
 package import Logging
 import Synchronization
 
-/// Collects log lines of every level as `warning the message key=value`.
+/// Records log lines at all levels, formatted as `level message key=value`.
 package final class LogRecorder: Sendable {
     private let written = Mutex<[String]>([])
 
     package init() {}
 
-    /// Every line so far.
+    /// The lines logged so far.
     package var lines: [String] { written.withLock { $0 } }
 
-    /// A logger that writes here.
+    /// A logger that writes to this recorder.
     package var logger: Logger { Logger(label: "test") { _ in Handler(recorder: self) } }
 
     private struct Handler: LogHandler {

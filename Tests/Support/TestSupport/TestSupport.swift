@@ -1,23 +1,26 @@
 @_exported public import ClusterLab
 import FoundationEssentials
 
-/// Whether `WXKEEPER_LONG` is set, which enables the tests that take minutes.
+/// Whether to run the tests that take minutes.
+///
+/// Set `WXKEEPER_LONG` to enable them.
 package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != nil
 
-/// Whether `WXKEEPER_BENCHMARK` is set, which enables the suites that limit time, CPU or memory.
+/// Whether to run the suites that check time, CPU or memory usage.
 ///
-/// `make bench` selects these suites by name, which must end in `ScaleTests`, `SpeedTests` or `CostTests`.
+/// Set `WXKEEPER_BENCHMARK` to enable them.
+/// `make bench` selects them by name, so their names must end in `ScaleTests`, `SpeedTests` or `CostTests`.
 package let isBenchmarkRun = ProcessInfo.processInfo.environment["WXKEEPER_BENCHMARK"] != nil
 
-/// Whether nginx is installed, which the demo does not need.
+/// Whether nginx is installed.
 package let hasNginx = (try? Program.find("nginx")) != nil
 
-/// 64 000 bytes of combining marks that Swift must reorder, which takes it seconds.
+/// 64,000 bytes of combining marks that take Swift several seconds to normalize.
 ///
-/// A run of equal marks is harmless.
+/// It takes two different marks, because identical ones don't need reordering.
 package let hostileMarks = String(repeating: "\u{301}", count: 16_000) + String(repeating: "\u{316}", count: 16_000)
 
-/// The root folder of the repository: the nearest folder above this file that has a `Package.swift`.
+/// The repository root, found by searching upwards from this file for `Package.swift`.
 package let repositoryPath: String = {
     var folder = URL(filePath: #filePath)
     while folder.path != "/", !FileManager.default.fileExists(atPath: folder.path + "/Package.swift") {
@@ -26,7 +29,9 @@ package let repositoryPath: String = {
     return folder.path
 }()
 
-/// Whether this user may create namespaces, in which a process can be PID 1 or mount a file system.
+/// Whether the current user can create Linux namespaces.
+///
+/// Tests need them to run a process as PID 1 or to mount a file system.
 package func canUnshare() async -> Bool {
     let result = try? await ProcessResult(running: "unshare", ["-Urpf", "true"])
     return result?.ending == .exited(0)
@@ -55,6 +60,8 @@ extension SentinelSet {
 }
 
 extension Balancer {
-    /// HAProxy, and nginx if it is installed, as it is after `deploy/test.sh --all`.
+    /// The available load balancers.
+    ///
+    /// HAProxy is required. nginx is optional, and is installed by `deploy/test.sh --all`.
     package static let installed: [Balancer] = hasNginx ? [.haproxy, .nginx] : [.haproxy]
 }

@@ -10,14 +10,14 @@ final class SpyStore: Store {
         /// Makes the next append time out after it has been applied.
         var failsNextAppend = false
         var failsNextMirror = false
-        /// Reads of the history do not return while this is set.
+        /// While this is true, history reads don't return.
         var holdsHistoryReads = false
         var historyReads = 0
         /// Runs just before a `begin` command reaches the store.
         var onBegin: (@Sendable () async -> Void)?
-        /// The results of announced calls.
+        /// The credentials written by `store` commands.
         var storedCredentials: [Credential] = []
-        /// The tokens by their keys in Redis.
+        /// The mirrored tokens, indexed by Redis key.
         var mirrors: [String: Token] = [:]
     }
 
@@ -89,6 +89,6 @@ final class SpyStore: Store {
         }
     }
 
-    /// The cluster closes the shared store.
+    /// Does nothing, because `TestCluster` manages the shared store.
     func run() {}
 }

@@ -10,7 +10,7 @@ import WeChatSimulator
 
 @testable import NodeFixtures
 
-/// Nodes in this process that share one `FileStore` and one simulated WeChat.
+/// In-process nodes that share one `FileStore` and one simulated WeChat.
 final class TestCluster {
     let weChat: SimulatorServer
     private let store: FileStore

@@ -8,7 +8,7 @@ import WeChatSimulator
 
 @testable import NodeFixtures
 
-/// A running node of a `TestCluster`.
+/// A running node in a `TestCluster`.
 struct TestNode {
     struct Replacement {
         let old: Credential
@@ -41,7 +41,9 @@ struct TestNode {
         return try await service.history(of: nil, limit: 50)
     }
 
-    /// Revokes the token and reports it until it is replaced, since early reports may hit a cached probe result.
+    /// Revokes the token and keeps reporting it until it is replaced.
+    ///
+    /// One report may not be enough, because probe results are cached.
     func replaceToken(at weChat: SimulatorServer) async throws -> Replacement {
         let old = try await waitForCredential()
         weChat.revoke(shop.rawValue)
@@ -66,7 +68,7 @@ struct TestNode {
         await service.reload(configuration)
     }
 
-    /// The number of lines in the log that contain the text.
+    /// Returns the number of log lines that contain `text`.
     func logCount(_ text: String) -> Int {
         log.lines.count { $0.contains(text) }
     }

@@ -5,7 +5,9 @@ import TestSupport
 @testable import StoreFixtures
 
 extension Backend {
-    /// Runs `body` with an empty traffic store for this backend, which is SQLite for a single node.
+    /// Runs `body` with an empty traffic store for this backend.
+    ///
+    /// The file backend uses SQLite.
     func withTraffic(_ body: (any TrafficStore) async throws -> Void) async throws {
         switch self {
         case .redis, .valkey:
@@ -41,7 +43,7 @@ extension TrafficStore {
         return try await add(rows.map { UsageRow.Increment($0, owner: owner, limit: limit) }, day: day)
     }
 
-    /// Returns the rows of all pages, keyed by id.
+    /// Returns the rows from all pages, keyed by id.
     func allRows(day: Int = 1) async throws -> [String: UsageRow] {
         var rows: [String: UsageRow] = [:]
         var cursor: String?

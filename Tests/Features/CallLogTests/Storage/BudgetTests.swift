@@ -10,12 +10,12 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// Optional features stay within their share of Redis's memory, and release it when Redis is full.
+    /// Checks that optional features stay within their share of Redis's memory, and release it when Redis is full.
     @Suite struct Budget {
         private let start = ContinuousClock.now
         private let today = Int(Date.now.timeIntervalSince1970) / 86_400
 
-        // MARK: The policy
+        // MARK: Policy
 
         @Test func `a suspension lasts until ten minutes after the last error`() {
             var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
@@ -82,7 +82,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.servers)
-        func `the call log is deleted to free a full Redis that denies INFO`(backend: Backend) async throws {
+        func `the call log is deleted when Redis is full, even if INFO is denied`(backend: Backend) async throws {
             try await withRedis(program: backend.rawValue) { store, server in
                 let traffic = RedisTrafficStore(in: store.session)
                 async let _ = traffic.run()
@@ -102,7 +102,7 @@ extension StoreTests {
             }
         }
 
-        /// Writes about 2 MB: batches in every log, 31 days of usage, and the uses of 300 keys.
+        /// Writes about 2 MB: batches in every log, 31 days of usage, and usage records for 300 keys.
         private func fill(_ traffic: RedisTrafficStore) async throws {
             for log in TrafficLog.allCases {
                 for number in 1...100 {

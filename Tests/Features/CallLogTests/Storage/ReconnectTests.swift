@@ -7,7 +7,7 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// Every connection reconnects to the master, even if the main connection sees no error.
+    /// Checks that every connection reconnects to the master, even if the main connection sees no error.
     @Suite struct Reconnect {
         private static let replica = ["--replicaof", "127.0.0.1", "1"]
 
@@ -35,11 +35,11 @@ extension StoreTests {
                 try await eventually("the store subscribes") { try await isSubscribed(to: master) }
                 proxy.redirect(to: replica.port)
                 try await master.send("CLIENT", "KILL", "TYPE", "pubsub")
-                try await eventually("it subscribes at the replica") { try await isSubscribed(to: replica) }
+                try await eventually("it subscribes on the replica") { try await isSubscribed(to: replica) }
 
                 proxy.redirect(to: master.port)
 
-                try await eventually("it subscribes at the master") { try await isSubscribed(to: master) }
+                try await eventually("it subscribes on the master") { try await isSubscribed(to: master) }
             }
         }
 

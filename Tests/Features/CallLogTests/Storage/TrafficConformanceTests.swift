@@ -4,10 +4,10 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// The Redis, Valkey and SQLite traffic stores behave the same.
+    /// Checks that the Redis, Valkey and SQLite traffic stores behave the same.
     @Suite struct TrafficConformanceTests {
         @Test(arguments: Backend.all)
-        func `each log retains the batches that hold its last 10 000 entries`(backend: Backend) async throws {
+        func `each log retains the batches that hold its last 10,000 entries`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 try await store.append("failure", count: 1, to: .failed)
                 try await store.append("first", count: 1, to: .succeeded)
@@ -23,7 +23,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func `a page of a log is bounded in batches and in bytes`(backend: Backend) async throws {
+        func `a log page is limited by both batch count and size`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 for number in 1...201 {
                     try await store.append("\(number)", count: 1, to: .succeeded)
@@ -60,7 +60,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func `paging returns all rows of a day`(backend: Backend) async throws {
+        func `paging returns all rows for a day`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 for hundred in 0..<7 {
                     try await store.count((0..<100).map { "row-\(hundred)-\($0)" })
@@ -86,7 +86,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func `key uses are replaced only if the old value matches`(backend: Backend) async throws {
+        func `key usage is replaced only if the old value matches`(backend: Backend) async throws {
             try await backend.withTraffic { store in
                 _ = try await store.replace([KeyUsesReplacement(id: "a", old: "", new: "first")])
                 let late = [

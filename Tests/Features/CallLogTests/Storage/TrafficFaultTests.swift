@@ -11,7 +11,7 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// Traffic data never crowds out tokens, and the store recovers from corrupt data.
+    /// Checks that traffic data never crowds out tokens and that the store recovers from corrupt data.
     @Suite struct TrafficFaultTests {
         @Test func `a nearly full Redis rejects traffic data but still accepts tokens`() async throws {
             try await withRedis { store, server in

@@ -5,7 +5,7 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// A client loses its access while its request is in progress.
+/// Tests revoking a client's access while its request is in flight.
 @Suite struct RevocationTests {
     private static let clients =
         TestConfiguration.client("late", "apps: [wx1], can: [read, refresh, login, observe, operate]")

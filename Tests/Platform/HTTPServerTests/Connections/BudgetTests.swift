@@ -12,7 +12,7 @@ import Testing
     }
 
     @Test(arguments: limits)
-    func `all features at their caps leave descriptors for renewals and the stores`(descriptors: Int) {
+    func `descriptors remain for renewals and storage when every feature is at its limit`(descriptors: Int) {
         for budget in budgets(for: descriptors) {
             let ports = [ConnectionLimits(budget), ConnectionLimits(budget).forPublicPort]
             let accepted = ports.map { $0.count + ServerPort.connectionSlack + $0.acceptsPerTick }.reduce(0, +)

@@ -6,7 +6,7 @@ import Testing
 
 @testable import ServerFixtures
 
-/// No unauthenticated request costs much more CPU per byte than a stream of requests with wrong keys.
+/// Checks that hostile requests don't use much more CPU per byte than ordinary requests with an invalid key.
 @Suite(.enabled(if: isBenchmarkRun)) struct CostTests {
     private static let maxCostRatio = 9.0
     /// Swift must reorder these two combining marks whenever it compares them.
@@ -30,7 +30,7 @@ import Testing
 
         for request in hostileHeaders + hostileTargets + hostileBodies {
             var baseline = wrongKeyCost
-            // A debug build is slow enough to hide quadratic work, so marks are also compared with letters.
+            // Debug overhead can hide quadratic work, so also compare against an ASCII version of the request.
             if !request.isASCII {
                 let letters = request.utf8.map { $0 < 0x80 ? $0 : UInt8(ascii: "a") }
                 baseline = min(baseline, try await cost(of: String(utf8: letters), at: node))
@@ -46,7 +46,7 @@ import Testing
         }
     }
 
-    /// In microseconds of CPU per byte.
+    /// Returns the CPU time per request byte, in microseconds.
     private static func cost(of request: String, at node: TestServer) async throws -> Double {
         let connection = try await node.connect()
         let start = clock()

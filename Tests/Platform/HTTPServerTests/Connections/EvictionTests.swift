@@ -8,7 +8,7 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// Which connections are closed at the connection limit.
+/// Tests which connections are evicted when the limit is reached.
 @Suite struct EvictionTests {
     @Test func `calls in flight are neither evicted nor repeated while rejected uploads pile up`() async throws {
         try await TestServer.withScriptedWeChat(limits: .connections(8)) { node, wechat in
@@ -63,7 +63,7 @@ import Testing
     }
 
     @Test(arguments: ["", "GET /", http("POST /cgi-bin/token", ["Content-Length: 4000"])])
-    func `unauthenticated connections are evicted before a client's`(unfinishedRequest: String) async throws {
+    func `unauthenticated connections are evicted first`(unfinishedRequest: String) async throws {
         try await TestServer.with(limits: .connections(16)) { node in
             let client = try await node.connect()
             #expect(try await client.send(Requests.read).status == 200)
@@ -118,7 +118,7 @@ import Testing
 
     @Test(arguments: [["X-Long: " + String(repeating: "x", count: 4000)], (0..<90).map { "X-\($0): x" }])
     func `only a quarter of the connections may hold a large head`(headers: [String]) async throws {
-        // A timeout would close the connections too.
+        // Use long timeouts, so that only eviction can close a connection.
         var limits = ConnectionLimits.connections(32)
         limits.head = .seconds(3600)
         limits.transfer = .seconds(3600)
@@ -133,7 +133,7 @@ import Testing
                 connection.write(http("POST /login", headers + ["Content-Length: 100"]))
             }
 
-            try await eventually("the surplus is closed") { large.count(where: \.isOpen) <= 8 }
+            try await eventually("the excess connections are closed") { large.count(where: \.isOpen) <= 8 }
             #expect(small.allSatisfy { $0.isOpen })
         }
     }

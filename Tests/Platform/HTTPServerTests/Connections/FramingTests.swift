@@ -52,7 +52,7 @@ import Testing
         }
     }
 
-    /// Each value with every kind of white space before the colon, after it, and at the end.
+    /// Returns header lines with each kind of whitespace before the colon, after the colon and after the value.
     private static func variants(ofHeader name: String, values: [String]) -> [String] {
         var headers: [String] = []
         for value in values {

@@ -4,7 +4,9 @@ import Testing
 
 @testable import ServerFixtures
 
-/// Request smuggling over real sockets: no request may be parsed as two, or consume the next one.
+/// Tests request smuggling over real sockets.
+///
+/// A request must never be parsed as two requests or consume part of the next one.
 @Suite struct HostileRequestTests {
     private struct Sample {
         let request: String
@@ -23,7 +25,7 @@ import Testing
     private static let chunkedLogin = http(login, [Requests.chunked])
     private static let upgrade = ["Connection: upgrade", "Upgrade: h2c"]
     private static let long = String(repeating: "x", count: 4200)
-    /// Its response differs from that of any request hidden in a sample.
+    /// A follow-up request that uses a different app, so its response can't be mistaken for a smuggled one.
     private static let nextRequest = http("GET /token", key: "corp-key")
 
     private static func read(with headers: String...) -> String {
@@ -44,7 +46,7 @@ import Testing
     ]
 
     private static let closingSamples: [Sample] = [
-        // The request ends keep-alive.
+        // The request disables keep-alive.
         Sample(200, http(login, upgrade, body: Requests.read)),
         Sample(200, http("GET /token", key: "shop-key", upgrade)),
         Sample(200, read(with: "Proxy-Connection: upgrade", "Upgrade: h2c")),

@@ -75,7 +75,7 @@ import Testing
                 try await node.server.gateway.waitForCalls()
                 return node.server.gateway.callsInFlight
             }
-            // Without a call, a shutdown would be over after two seconds.
+            // With no calls in flight, shutdown would finish in two seconds.
             try await Task.sleep(for: .seconds(2.5))
             #expect(try await call.send("{}").body == "{}")
             #expect(try await callsLeftAtShutdown.value == 0)

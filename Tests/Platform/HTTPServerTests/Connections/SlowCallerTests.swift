@@ -9,9 +9,11 @@ import TokenAPI
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// Callers that do not read their responses, or that read them only once they have sent everything.
+/// Tests clients that never read their responses, or don't read them until they have finished sending.
 @Suite struct SlowCallerTests {
-    /// The two kinds of response that are large, and so are bounded by slots.
+    /// The two kinds of large response.
+    ///
+    /// Each holds a slot while it is being written.
     enum LargeResponse: CaseIterable {
         case gateway
         case status
@@ -33,7 +35,7 @@ import TokenAPI
 
     @Test(arguments: LargeResponse.allCases)
     func `an unread response holds its slot until it is fully written`(response: LargeResponse) async throws {
-        // The transfer timeout would free the slot too.
+        // Use a long transfer timeout, so that it can't be what frees the slot.
         var limits = ConnectionLimits()
         limits.transfer = .seconds(3600)
         try await withUnread(response, limits: limits) { node, connection in
@@ -142,7 +144,7 @@ import TokenAPI
         limits: ConnectionLimits,
         _ body: (TestServer, TestConnection) async throws -> Void
     ) async throws {
-        // The gateway reads this much at once, so its own work ends before the caller has read anything.
+        // This fits in a single gateway read, so the gateway finishes before the client reads anything.
         let download = "HTTP/1.1 200 OK\r\nContent-Length: 65000\r\n\r\n" + String(repeating: "x", count: 65_000)
         try await TestServer.withScriptedWeChat(limits: limits, responding: { _ in download }) { node, _ in
             if response == .status {

@@ -27,7 +27,7 @@ import Testing
 
     @Test func `a ClientHello split into two records 50 ms apart is accepted`() async throws {
         try await withTLSClient { caller, client in
-            // A record is a type and a version in three bytes, a length in two, and then its content.
+            // A TLS record starts with a 1-byte type, a 2-byte version and a 2-byte length.
             let record = Array(buffer: try #require(try client.readOutbound(as: ByteBuffer.self)))
             let hello = record.dropFirst(5)
             for part in [hello.prefix(20), hello.dropFirst(20)] {
@@ -58,7 +58,7 @@ import Testing
 
             let isComplete = try caller.exchangeBytes(with: client).utf8.reversed().starts(with: page.utf8)
             #expect(isComplete)
-            // NIOSSL keeps the buffer that it has last written.
+            // NIOSSL retains the last buffer it wrote.
             #expect(caller.socket.largestBufferCapacity <= 32 << 10)
         }
     }
@@ -100,7 +100,7 @@ import Testing
         }
     }
 
-    @Test func `a reload changes the certificate, and keeps connections`() async throws {
+    @Test func `a reload changes the certificate without dropping connections`() async throws {
         try await TestServer.with(over: .tls) { node in
             let older = try await node.connect()
             #expect(try await older.send(http("GET /openapi.yaml")).status == 200)
@@ -130,7 +130,7 @@ import Testing
         }
     }
 
-    /// Runs `body` with both ends of a connection, when the client has written its ClientHello.
+    /// Runs `body` with both ends of a connection, after the client has written its ClientHello.
     private func withTLSClient(_ body: (EmbeddedConnection, _ client: EmbeddedChannel) throws -> Void) async throws {
         try await withCertificate { certificate in
             try EmbeddedConnection.with(TestConfiguration.standard(with: certificate)) { caller in
