@@ -14,7 +14,7 @@ import TokenAPI
 
 /// Wires the token API and the features to the HTTP server.
 ///
-/// It is a library and not part of the `wxkeeper` target, so that tests can run it in front of a fake node.
+/// This is a library, separate from the `wxkeeper` target, so that tests can run it in front of a fake node.
 package struct KeeperServer: Sendable {
     private static let openAPI = Response(PackageResources.openapi_yaml, type: "application/yaml")
 
@@ -28,9 +28,10 @@ package struct KeeperServer: Sendable {
 
     /// Prepares the server and the features.
     ///
-    /// Nothing happens until each of them runs.
+    /// Nothing starts until you run each component.
     ///
-    /// - Parameter formerSecret: What this node had as a single node. Passes signed with it work until they expire.
+    /// - Parameter formerSecret: The secret this node used before joining a cluster. Passes signed with it work until
+    ///   they expire.
     /// - Throws: If NIOSSL rejects a certificate.
     package init(
         node: any NodeAPI,

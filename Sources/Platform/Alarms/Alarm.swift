@@ -3,12 +3,12 @@ package import Localization
 
 /// Something that an operator should look at.
 ///
-/// To raise one, put it on the node's `AlarmBoard`. It then appears on the console, in the metric `wxkeeper_alarms`,
-/// in the log and at the webhook, until its source takes it off the board.
+/// To raise one, put it on the node's `AlarmBoard`. It then appears on the console, in the metric `wxkeeper_alarms`, in
+/// the log and in webhook messages until its source removes it.
 package struct Alarm: Hashable, Sendable {
-    /// What an alarm is about, which stays the same while its message changes.
+    /// Identifies an alarm across changes to its message.
     package struct Subject: Hashable, Sendable {
-        /// Kinds that turn into each other share a topic, so that no false all-clear is sent between them.
+        /// Groups related kinds, so that a change from one to another does not send a false all-clear.
         package var topic: String
         package var credentialID: CredentialID?
         /// Distinguishes alarms on the same topic, for example by the name of a node, a subscriber or a path.
@@ -21,7 +21,7 @@ package struct Alarm: Hashable, Sendable {
         }
     }
 
-    /// The name that monitoring sees.
+    /// The name reported to monitoring systems.
     package let kind: String
     package var subject: Subject
     /// Alarms about different apps are reported together if their kinds and messages are equal.
@@ -29,7 +29,7 @@ package struct Alarm: Hashable, Sendable {
 
     /// Whether the alarm is sent to the webhook immediately, rather than after it has lasted for a minute.
     package var isUrgent: Bool
-    /// How often the alarm is sent to the webhook again while it lasts.
+    /// How often the alarm is resent to the webhook while it is active.
     package var reminderInterval = Duration.seconds(3600)
     /// Identifies what the operator has to do.
     ///
@@ -40,15 +40,21 @@ package struct Alarm: Hashable, Sendable {
     /// Turn this off if its cause is already logged.
     package var isLogged = true
 
-    /// The subjects whose alarms cannot be observed while this one lasts, and so must not get an all-clear.
+    /// The subjects that cannot be checked while this alarm is active.
+    ///
+    /// No all-clear is sent for them in the meantime.
     package var hiddenSubjects: [Subject] = []
-    /// The subject whose alarm already states this one's cause, so that a chat message can omit this one.
+    /// The subject of the alarm that describes the root cause.
+    ///
+    /// A chat message that includes that alarm can omit this one.
     package var explainedBy: Subject?
 
-    /// Makes an alarm whose kind is the message's code, unless `kind` is given.
+    /// Creates an alarm.
+    ///
+    /// `kind` defaults to the message's code.
     ///
     /// - Parameters:
-    ///   - credentialID: The token or ticket that it is about. The alarm ends when that app is removed.
+    ///   - credentialID: The affected token or ticket. The alarm clears when its app is removed.
     ///   - name: See `Subject.name`.
     package init(
         _ message: Message,
@@ -68,7 +74,7 @@ package struct Alarm: Hashable, Sendable {
 }
 
 extension [Alarm] {
-    /// Sorted by severity.
+    /// The alarms sorted from most to least severe.
     ///
     /// Alarms of equal severity keep their order.
     package var sortedBySeverity: [Alarm] {

@@ -2,11 +2,15 @@ import Synchronization
 
 /// The thread-safe collection where a node's components post their current alarms.
 package final class AlarmBoard: Sendable {
-    /// Alarms, divided by which node has to send them to the webhook.
+    /// Alarms, grouped by the node responsible for sending them to the webhook.
     package struct Alarms: Sendable {
-        /// Alarms that other nodes may not know about, which this node sends itself.
+        /// Alarms that other nodes may not know about.
+        ///
+        /// This node sends them itself.
         package var own: [Alarm]
-        /// Alarms that all nodes compute identically, which the leader sends.
+        /// Alarms that all nodes compute identically.
+        ///
+        /// Only the leader sends them.
         package var shared: [Alarm]
 
         package init(own: [Alarm] = [], shared: [Alarm] = []) {
@@ -19,25 +23,27 @@ package final class AlarmBoard: Sendable {
 
     package init() {}
 
-    /// The alarms of all sources.
+    /// The alarms from all sources.
     package var all: Alarms {
         let sources = bySource.withLock { $0 }.sorted { $0.key < $1.key }.map(\.value)
         return Alarms(own: sources.flatMap(\.own), shared: sources.flatMap(\.shared))
     }
 
-    /// Replaces the alarms of one source, which is responsible for limiting their number.
+    /// Replaces a source's alarms.
+    ///
+    /// The source must limit how many it posts.
     package func set(_ alarms: Alarms, from source: String) {
         bySource.withLock { $0[source] = alarms }
     }
 
-    /// Replaces the alarms of a source that has only alarms about this node.
+    /// Replaces a source's alarms with node-local ones.
     ///
     /// An empty list clears them.
     package func set(_ own: [Alarm], from source: String) {
         set(Alarms(own: own), from: source)
     }
 
-    /// The current alarms of one source.
+    /// The current alarms from one source.
     package subscript(source: String) -> Alarms? {
         bySource.withLock { $0[source] }
     }

@@ -8,7 +8,7 @@ import Threads
 ///
 /// It polls because most alarms mean that something has not happened, and there is no event for that.
 package struct AlarmMonitor: Sendable {
-    /// A node's alarms at one moment.
+    /// A snapshot of a node's alarms.
     package struct Observation {
         let alarms: [Alarm]
         let unowned: [Alarm]
@@ -16,7 +16,7 @@ package struct AlarmMonitor: Sendable {
         /// Creates an observation.
         ///
         /// - Parameters:
-        ///   - alarms: The alarms that this node has to send, the most serious first.
+        ///   - alarms: The alarms that this node has to send, most severe first.
         ///   - unowned: The alarms that another node has to send.
         package init(alarms: [Alarm], unowned: [Alarm]) {
             self.alarms = alarms
@@ -27,11 +27,11 @@ package struct AlarmMonitor: Sendable {
     private static let period = Duration.seconds(2)
 
     private let directory: CurrentDirectory
-    /// Nil without a webhook.
+    /// Nil if no webhook is configured.
     private let sender: AlarmSender?
     private let logger: Logger
 
-    /// Creates a monitor, which raises an alarm on `board` if the webhook fails.
+    /// Creates a monitor that raises an alarm on `board` if the webhook fails.
     package init(directory: CurrentDirectory, board: AlarmBoard, logger: Logger) {
         let configuration = directory.value.configuration
         self.directory = directory
@@ -57,7 +57,7 @@ package struct AlarmMonitor: Sendable {
         }
     }
 
-    /// Posts a test message, or returns nil without a webhook.
+    /// Posts a test message, or returns nil if no webhook is configured.
     ///
     /// A failure raises an alarm, and a success clears it.
     package func sendTest() async -> Webhook.Delivery? {

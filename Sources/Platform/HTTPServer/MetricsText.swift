@@ -23,7 +23,9 @@ package struct MetricsText {
         }
     }
 
-    /// Whether the request asked for a series for every app, of which there may be ten thousand.
+    /// Whether the request asked for a series for every app.
+    ///
+    /// There can be ten thousand apps.
     package let includesAllApps: Bool
     package private(set) var text = ""
 
@@ -38,7 +40,9 @@ package struct MetricsText {
         }
     }
 
-    /// Adds a metric without labels, which has a description but no sample if `value` is nil.
+    /// Adds a metric without labels.
+    ///
+    /// If `value` is nil, only the header is written.
     package mutating func add(_ name: String, _ help: String, _ value: (some CustomStringConvertible)?) {
         guard let value else { return add(name, help, samples: []) }
         add(name, help, samples: [Sample([:], value)])
@@ -49,13 +53,13 @@ package struct MetricsText {
         add(name, help, flag ? 1 : 0)
     }
 
-    /// Adds a metric with one label, whose values are the dictionary's keys.
+    /// Adds a metric with one label, using the dictionary's keys as label values.
     package mutating func add(_ name: String, _ help: String, by label: String, _ counts: [some Comparable: Int]) {
         let samples = counts.sorted { $0.key < $1.key }.map { Sample([label: "\($0.key)"], $0.value) }
         add(name, help, samples: samples)
     }
 
-    /// Adds a metric with two labels: one for the dictionary's keys, and one for the cases of its tallies.
+    /// Adds a metric with two labels: one for the dictionary's keys, and one for each counter's labels.
     package mutating func add<Label>(
         _ name: String,
         _ help: String,

@@ -5,7 +5,7 @@ import NIOCore
 import NIOPosix
 import Threads
 
-/// Serves routes on `node.listen`, and the public ones also on `node.public` if that is configured.
+/// Serves all routes on `node.listen`, and public routes on `node.public` if it is configured.
 ///
 /// See `KeeperChannel` for how a request passes through a connection.
 package final class NodeServer: Sendable {
@@ -16,11 +16,11 @@ package final class NodeServer: Sendable {
     let mainPort: ServerPort
     private let publicPort: ServerPort?
 
-    /// Creates a server, which starts listening when it runs.
+    /// Creates a server without starting it.
     ///
     /// `isDraining` returns whether the node is shutting down, and is called for every response.
     ///
-    /// - Throws: If NIOSSL rejects the certificate of `node.public`.
+    /// - Throws: If NIOSSL rejects the certificate for `node.public`.
     package init(
         routes: [Route],
         fallback: @escaping RouteTable.Fallback,
@@ -93,9 +93,9 @@ package final class NodeServer: Sendable {
         try publicPort?.tls?.renew(identity)
     }
 
-    /// Serves until it is canceled, or until a graceful shutdown has finished the requests in progress.
+    /// Serves requests until the task is canceled or a graceful shutdown completes.
     ///
-    /// `onListening` is called with the port of `node.listen`.
+    /// `onListening` is called with the port number once `node.listen` is bound.
     ///
     /// - Throws: NIO's `IOError` if an address cannot be bound.
     package func run(onListening: @escaping @Sendable (Int) async -> Void) async throws {

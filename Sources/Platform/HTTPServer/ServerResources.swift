@@ -5,7 +5,7 @@ package import KeeperConfiguration
 package import Logging
 package import Storage
 
-/// What the server shares with the controllers of all modules.
+/// Resources shared between the server and all controllers.
 package struct ServerResources: Sendable {
     package let directory: CurrentDirectory
     let limits: ConnectionLimits
@@ -13,10 +13,10 @@ package struct ServerResources: Sendable {
     package let log: RequestLog
     package let sessions: Sessions
     package let renderQueue: RenderQueue
-    /// For all requests below `/operate`.
+    /// Limits concurrent requests to the `/operate` routes.
     package let operationSlots: Slots
 
-    /// The connections at `node.listen`.
+    /// The connections to `node.listen`.
     let connections: ConnectionTable
     /// Nil if `node.listen` uses plain HTTP.
     let tls: ServerTLS?
@@ -37,7 +37,7 @@ package struct ServerResources: Sendable {
         tls = try directory.value.configuration.node.tls.map(ServerTLS.init)
     }
 
-    /// The caps of every feature.
+    /// The resource limits for all features.
     package var budget: ResourceBudget { limits.budget }
 }
 

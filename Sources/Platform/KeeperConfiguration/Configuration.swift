@@ -1,6 +1,8 @@
 package import KeeperCore
 
-/// The complete configuration of one node, whose keys are described in `docs/keys.md`.
+/// The complete configuration for one node.
+///
+/// See `docs/keys.md` for the keys.
 ///
 /// The `Settings` folder has the plain values that other modules use. The `Sections` folder reads each of them from the
 /// file and the environment, using the helpers in `Reading`.
@@ -19,6 +21,8 @@ package struct Configuration: Sendable {
     /// Settings that are valid but probably unintended.
     package var warnings: [Problem] = []
 
-    /// The cluster name used in alarms and for encryption, which has a default on a single node.
+    /// The cluster name used in alarms and for encryption.
+    ///
+    /// A single node uses the default name.
     package var clusterName: String { cluster?.name ?? ClusterSettings.defaultName }
 }

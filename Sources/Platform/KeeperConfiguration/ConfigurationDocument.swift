@@ -1,11 +1,11 @@
-/// A configuration file as it is written, from which `init --join` derives the file of another node.
+/// An editable configuration file, used by `init --join` to generate the file for a new node.
 ///
 /// It keeps `${NAME}` and the order of the keys, but not the comments.
 package struct ConfigurationDocument {
     private var root: YAML
     private let folder: String
 
-    /// Parses a file without judging its values.
+    /// Parses a file without validating its values.
     package init(file: String) throws(ConfigurationError) {
         root = try Reader(file: file, environment: [:]).parse().yaml ?? YAML(content: .null)
         folder = Folder.parent(of: file)
@@ -13,7 +13,9 @@ package struct ConfigurationDocument {
 
     package var text: String { root.fileText }
 
-    /// The text of a key in the `node` section; setting nil removes the key.
+    /// The value of a key in the `node` section.
+    ///
+    /// Assigning nil removes the key.
     package subscript(node key: String) -> String? {
         get { root["node"]?[key]?.text }
         set {
@@ -23,10 +25,10 @@ package struct ConfigurationDocument {
         }
     }
 
-    /// The paths of the secrets and certificates that the configuration uses, as it spells them.
+    /// Returns the paths of all secret and certificate files, as written in the configuration.
     package func namedFiles(environment: [String: String]) -> Set<String> {
         let reader = Reader(Array(text.utf8), file: "wxkeeper.yaml", folder: folder, environment: environment)
-        // Reading goes on after a mistake, such as a file that is not on this machine yet.
+        // Reading continues after an error, such as a file that is not on this machine yet.
         _ = try? Configuration(reader)
         return reader.namedFiles
     }

@@ -1,6 +1,8 @@
 package import Localization
 
-/// A configuration error or warning, which never contains a secret or the value of a `${NAME}` variable.
+/// A configuration error or warning.
+///
+/// It never contains a secret or the value of a `${NAME}` variable.
 package struct Problem: Error, Sendable, Hashable, CustomStringConvertible {
     /// The file path or the variable name, or empty for settings sent to the API.
     package let source: String
@@ -22,7 +24,9 @@ package struct Problem: Error, Sendable, Hashable, CustomStringConvertible {
         "\(location): \(explanation.text(in: language))"
     }
 
-    /// The location of the problem, such as `prod.yaml:14: apps[1].api`, which is the same in every language.
+    /// The location of the problem, such as `prod.yaml:14: apps[1].api`.
+    ///
+    /// It is not localized.
     package var location: String {
         var location = source
         if let line {

@@ -1,4 +1,4 @@
-/// The languages of all user-facing text.
+/// The supported languages for user-facing text.
 package enum Language: String, Codable, Sendable, CaseIterable {
     case english = "en"
     case chinese = "zh"
@@ -9,7 +9,9 @@ package enum Language: String, Codable, Sendable, CaseIterable {
         self = isChinese ? .chinese : .english
     }
 
-    /// Takes the language from `WXKEEPER_LANG` or else from the locale, treating an empty variable as unset.
+    /// Takes the language from `WXKEEPER_LANG` or, failing that, from the locale.
+    ///
+    /// Empty variables are ignored.
     package init(environment: [String: String]) {
         let tags = ["WXKEEPER_LANG", "LC_ALL", "LC_MESSAGES", "LANG"].compactMap { environment[$0] }
         self.init(tag: tags.first { !$0.isEmpty })

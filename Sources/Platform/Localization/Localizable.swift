@@ -19,7 +19,8 @@ extension String: Localizable {
 extension Duration: Localizable {
     /// The duration in one unit, such as `90 s` or `5 分钟`.
     ///
-    /// Seconds are rounded up, so that a short wait is never "0 s". Minutes and hours are rounded to the nearest.
+    /// Seconds are rounded up, so that a short wait is never "0 s". Minutes and hours are rounded to the nearest whole
+    /// number.
     package func text(in language: Language) -> String {
         let seconds = Int((milliseconds + 999) / 1000)
         if seconds < 120 {
@@ -55,7 +56,7 @@ extension NodeName: Localizable {
 }
 
 extension Inventory.Item: Localizable {
-    /// Such as `client shop`.
+    /// The item's kind and id, such as `client shop`.
     package func text(in language: Language) -> String {
         switch self {
         case .app(let id): Localized(en: "app \(id)", zh: "应用 \(id)").text(in: language)

@@ -1,4 +1,6 @@
-/// A phrase in both languages, which are both required so that a missing translation does not compile.
+/// A phrase in English and Chinese.
+///
+/// Both are required, so a missing translation is a compile error.
 ///
 ///     Localized(en: "node \(name) has been missing for \(time)", zh: "节点 \(name) 已失联 \(time)")
 ///
@@ -66,7 +68,9 @@ extension Localized {
             appendLiteral(suffix)
         }
 
-        /// `\(verbatim: text)` keeps a string whole, with its line breaks, so never use it for untrusted text.
+        /// `\(verbatim: text)` inserts a string unchanged, including line breaks.
+        ///
+        /// Never use it for untrusted text.
         package mutating func appendInterpolation(verbatim text: String) {
             appendLiteral(text)
         }

@@ -1,7 +1,9 @@
 package import Logging
 
 extension Logger {
-    /// Logs a message in English, with its code and at the level of its severity.
+    /// Logs a message in English, with its code as metadata.
+    ///
+    /// The severity determines the log level.
     package func log(_ message: Localization.Message, metadata: Metadata = [:]) {
         let level: Level =
             switch message.severity {

@@ -1,25 +1,29 @@
 /// User-facing text for `errmsg`, the console, an alarm, the history or the log.
 ///
-/// A message is only text, and never contains a secret. To make a decision, use the value behind it, such as a
+/// A message is only text, and never contains a secret. For control flow, use the underlying value, such as a
 /// `FetchFailure` or a `StoreError`. Each module keeps its own messages in a `Messages` folder.
 package struct Message: Error, Localizable, Hashable, Codable, Sendable {
-    /// Identifies the message in the log and in `/status`, and must not change because users search and alert on it.
+    /// Identifies the message in the log and in `/status`.
     ///
-    /// It identifies the text, so it can differ from the `Alarm.kind`.
+    /// Do not change a code, because users search and alert on it. It identifies the text, so it can differ from the
+    /// `Alarm.kind`.
     package let code: String
     package let severity: Severity
     /// What happened, without a full stop.
     package var summary: Localized
     /// What to do, starting with the first step.
     package let advice: Localized?
-    /// The impact on callers, which follows the advice but is not inherited by a message that this one causes.
+    /// The impact on callers, shown after the advice.
+    ///
+    /// Unlike the advice, it is not inherited from a `cause`.
     package let consequence: Localized?
     /// WeChat's `errcode`, if it gave one.
     package var errcode: Int?
 
-    /// Creates a message, which inherits the advice and the errcode of its `cause` because those are more specific.
+    /// Creates a message.
     ///
-    /// The summary has to mention the cause itself.
+    /// If there is a `cause`, its advice and errcode take precedence because they are more specific. The cause is not
+    /// added to the summary automatically.
     package init(
         code: String,
         severity: Severity,
@@ -36,7 +40,9 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
         errcode = cause?.errcode
     }
 
-    /// The summary, which is also how the message appears inside another.
+    /// Returns the summary.
+    ///
+    /// This is also the text used when the message is interpolated into another.
     package func text(in language: Language = .english) -> String {
         summary.text(in: language)
     }

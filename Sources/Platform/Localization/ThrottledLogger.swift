@@ -1,7 +1,9 @@
 package import Logging
 import Synchronization
 
-/// Logs each kind of message at most once a minute, for failures that can repeat for hours or that callers can cause.
+/// Logs each kind of message at most once a minute.
+///
+/// Use it for failures that can repeat for hours or that callers can cause.
 package final class ThrottledLogger: Sendable {
     private struct Topic: Hashable {
         let code: String
@@ -24,8 +26,8 @@ package final class ThrottledLogger: Sendable {
 
     /// Logs the message unless its code is throttled, and says how many were suppressed before it.
     ///
-    /// Each `subject`, such as a client, is throttled separately and is never forgotten, so it must not be text that
-    /// a caller can choose.
+    /// Each `subject`, such as a client, is throttled separately and is never evicted, so it must not come from
+    /// untrusted input.
     package func log(_ message: Message, about subject: String? = nil, metadata: Logger.Metadata = [:]) {
         guard let suppressedCount = checkThrottle(for: Topic(code: message.code, subject: subject)) else { return }
         var metadata = metadata

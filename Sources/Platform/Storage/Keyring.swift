@@ -3,10 +3,10 @@ import FoundationEssentials
 
 /// Encrypts and signs with keys that are derived from `cluster.secret`, or from a single node's own secret.
 ///
-/// Each use derives a keyring of its own with `derived(for:)`, so no two uses share a key. Encryption is AES-256-GCM,
-/// and binds a value to a *context*, such as its app and version, so that it cannot be moved to another place.
+/// Each use derives its own keyring with `derived(for:)`, so no two uses share a key. Encryption is AES-256-GCM, and
+/// binds a value to a *context*, such as its app and version, so that it cannot be reused in a different context.
 ///
-/// Purposes and contexts are part of the stored format, on which nodes of different versions must agree.
+/// Purposes and contexts are part of the storage format, and must stay compatible across wxkeeper versions.
 package struct Keyring: Sendable, CustomReflectable {
     /// The keys that come from one secret.
     private struct Keys {
@@ -21,7 +21,7 @@ package struct Keyring: Sendable, CustomReflectable {
         }
     }
 
-    /// Never empty, with the primary secret's keys first.
+    /// The primary secret's keys, followed by any secondary keys.
     private let keys: [Keys]
 
     /// Creates a keyring.
@@ -47,14 +47,17 @@ package struct Keyring: Sendable, CustomReflectable {
     /// This keyring without its secondary secrets.
     package var primary: Keyring { Keyring(keys: [keys[0]]) }
 
-    /// This keyring without its primary secret, for finding what needs re-encrypting, or nil if it has no other
-    /// secrets.
+    /// This keyring without its primary secret, or nil if it has no other secrets.
+    ///
+    /// Use it to find values that need re-encrypting.
     package var secondary: Keyring? { keys.count > 1 ? Keyring(keys: Array(keys.dropFirst())) : nil }
 
     /// Keeps the keys out of `print` and `dump`.
     package var customMirror: Mirror { Mirror(self, children: []) }
 
-    /// Returns the 32-byte HMAC-SHA256 under the primary secret, which you must compare with `Crypto.isEqual`.
+    /// Returns the 32-byte HMAC-SHA256 under the primary secret.
+    ///
+    /// Always compare the result using `Crypto.isEqual`.
     package func hmac(_ message: some Sequence<UInt8>) -> [UInt8] {
         Crypto.hmac(message, key: keys[0].signing)
     }
@@ -66,8 +69,9 @@ package struct Keyring: Sendable, CustomReflectable {
         Crypto.encrypt(plaintext, key: keys[0].encryption, context: context)
     }
 
-    /// Decrypts the bytes, or returns nil unless they were encrypted with one of the secrets for this purpose and
-    /// context.
+    /// Decrypts the bytes.
+    ///
+    /// Returns nil if they were encrypted with an unknown secret, or for a different purpose or context.
     package func decrypt(_ ciphertext: some Collection<UInt8>, context: String) -> [UInt8]? {
         for candidate in keys {
             if let plaintext = Crypto.decrypt(ciphertext, key: candidate.encryption, context: context) {
@@ -84,7 +88,7 @@ package struct Keyring: Sendable, CustomReflectable {
         Data(encrypt(plaintext, context: context)).base64EncodedString()
     }
 
-    /// Undoes `encryptToBase64`.
+    /// Decrypts the output of `encryptToBase64`.
     package func decrypt(base64 text: String, context: String) -> [UInt8]? {
         guard let ciphertext = Data(base64Encoded: text) else { return nil }
         return decrypt([UInt8](ciphertext), context: context)
@@ -96,7 +100,7 @@ package struct Keyring: Sendable, CustomReflectable {
         return encryptToBase64(json, context: context)
     }
 
-    /// Undoes `encryptJSON`, and also returns nil if the JSON has a format that this version does not know.
+    /// Decrypts and decodes the output of `encryptJSON`, or returns nil if either step fails.
     package func decryptJSON<Value: Decodable>(_ text: String, context: String) -> Value? {
         guard let json = decrypt(base64: text, context: context) else { return nil }
         return try? JSONDecoder().decode(Value.self, from: Data(json))

@@ -1,6 +1,6 @@
 import KeeperCore
 
-/// Maps each errcode to its kind and to when we should retry.
+/// Maps each errcode to an error kind and a retry policy.
 ///
 /// Only the codes are used, because WeChat's messages differ between endpoints.
 enum ErrorTable {
@@ -22,7 +22,7 @@ enum ErrorTable {
         // WeCom counts per minute and hour: https://developer.work.weixin.qq.com/document/path/90454
         case 45009 where isWeCom: Entry(.rateLimited, .nextMinute)
 
-        // These last until a person fixes them, which can happen at any time.
+        // These persist until an operator fixes them, which can happen at any time.
         case 40164, 45035, 61004: Entry(.addressRejected, .slowly)
         case 60020: Entry(.addressUntrusted, .slowly)
         case 89501...89505: Entry(.approvalPending, .slowly)

@@ -33,7 +33,7 @@ struct ErrorText {
         return Excerpt(String(address))
     }
 
-    /// The harmless words before the request id, or nil if there are none.
+    /// The words before the request id that are safe to display, or nil if there are none.
     var plainWords: Excerpt? {
         let plainWords = words.prefix { $0 != Self.requestIDLabel }.compactMap(Self.plainWord)
         guard !plainWords.isEmpty else { return nil }

@@ -40,14 +40,16 @@ package struct WeChatAPI: Sendable {
         }
     }
 
-    /// Tests the app's secret by fetching a token in a way that replaces none.
+    /// Tests the app's secret by fetching a token without invalidating the current one.
     ///
-    /// Even a classic app is tested with a stable token, because `/cgi-bin/token` would retire the one in use.
+    /// Even a classic app is tested with a stable token, because `/cgi-bin/token` would invalidate the one in use.
     package func verifySecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome {
         await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
     }
 
-    /// Tests a token by asking for WeChat's own IP addresses, which changes nothing.
+    /// Tests a token by asking for WeChat's own IP addresses.
+    ///
+    /// That call has no side effects.
     package func probe(_ app: App, _ token: Token, before deadline: ContinuousClock.Instant) async -> ProbeOutcome {
         let response: CurlResponse
         do {

@@ -6,7 +6,7 @@ import Synchronization
 
 /// How to reach WeChat and WeCom: their domains, the proxy, and which domain to try first.
 package final class WeChatRoute: Sendable {
-    /// Whose servers a call goes to.
+    /// The service that a call is sent to.
     package enum Destination: Hashable, Sendable {
         case weChat
         case weCom
@@ -37,8 +37,8 @@ package final class WeChatRoute: Sendable {
     ///
     /// - Parameters:
     ///   - base: WeChat's main domain.
-    ///   - wecom: WeCom's domain, which has no fallbacks; it defaults to `base`.
-    ///   - fallbacks: WeChat's other domains, in the order in which to try them.
+    ///   - wecom: WeCom's domain, which has no fallbacks. Defaults to `base`.
+    ///   - fallbacks: WeChat's other domains, in order of preference.
     ///   - proxy: The URL of an HTTP proxy, which may contain a password.
     ///   - caFile: The path of a PEM file with the certificates to trust instead of the system's.
     ///   - node: This node's name. It is sent only to a loopback address, so that a simulator can tell nodes apart.
@@ -60,8 +60,9 @@ package final class WeChatRoute: Sendable {
     /// Sends one request, which `make` builds from a base URL, and reads the response with `finish`.
     ///
     /// The request reaches WeChat at most once, because the next domain is tried only if no byte has been sent. If a
-    /// domain does not respond or returns an error page, later calls start with the next one. Set `isRelayed` for a
-    /// request that comes from a caller, because that caller may then be the cause of a status below 500.
+    /// domain does not respond or returns an error page, later calls start with the next one. Set `isRelayed` when
+    /// forwarding a caller's request. A status below 500 may then be the caller's fault, so it does not count against
+    /// the domain.
     package func call(
         to destination: Destination,
         with client: CurlClient,
@@ -95,7 +96,7 @@ package final class WeChatRoute: Sendable {
         }
     }
 
-    /// The base URLs in the order in which to try them, which is never empty.
+    /// Returns one or more base URLs, in order of preference.
     ///
     /// An app with a custom server never falls back to WeChat's.
     private func servers(of destination: Destination) throws(CurlError) -> [HTTPURL] {
@@ -127,7 +128,8 @@ package final class WeChatRoute: Sendable {
             request.proxy = proxy
         }
 
-        // A third of the time leaves enough for the response and other domains. One second allows for a lost packet.
+        // Spend a third of the remaining time connecting, and leave the rest for the response and other domains. Allow
+        // at least one second in case a packet is lost.
         let timeToConnect = max((deadline - .now) / 3, .seconds(1))
         request.connectTimeout = min(request.connectTimeout, timeToConnect)
 

@@ -1,7 +1,9 @@
 package import KeeperCore
 package import Localization
 
-/// The lines of a webhook message, where `apps` is nil for an alarm about the node or the cluster.
+/// The lines of a webhook message.
+///
+/// `apps` is nil if the alarm is about the node or the cluster.
 extension Localized {
     package static func alarmTitle(cluster: String?, node: NodeName) -> Localized {
         Localized(
@@ -53,7 +55,7 @@ extension Localized {
 
     /// Lists the first few names out of `total` apps.
     package static func appList(_ names: [String], total: Int) -> Localized {
-        // Truncate and sanitize each name separately, so that a long list does not lose its end.
+        // Truncate and sanitize each name separately, so that a long list is not cut off.
         let safeNames = names.map { $0.text(in: .english) }
         let list = Localized(
             en: "\(verbatim: safeNames.joined(separator: ", "))",
@@ -65,7 +67,7 @@ extension Localized {
 }
 
 extension Alarm {
-    /// Whether it says that the webhook itself fails.
+    /// Whether this alarm reports that the webhook itself is failing.
     package var isWebhookFailure: Bool { kind == "webhook-failing" }
 
     /// The webhook also receives this alarm once it recovers, so the text must still be true then.
@@ -80,11 +82,11 @@ extension Alarm {
             advice: Localized(
                 en: """
                     check alarms.webhook, alarms.format, alarms.secret and the bot's security settings. Then run \
-                    wxkeeper alarm test
+                    `wxkeeper alarm test`
                     """,
                 zh: """
                     请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
-                    改好后用 wxkeeper alarm test 验证
+                    改好后用 `wxkeeper alarm test` 验证
                     """
             )
         )

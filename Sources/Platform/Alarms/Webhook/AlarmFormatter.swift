@@ -5,7 +5,7 @@ import Localization
 
 /// Formats alarms as text for a chat, or as JSON for a program.
 struct AlarmFormatter {
-    /// The alarms of one message.
+    /// The alarms to send in one message.
     struct Batch {
         static var test: Batch { Batch(reports: [], isTest: true) }
 
@@ -15,7 +15,7 @@ struct AlarmFormatter {
         var isTest = false
     }
 
-    /// The body of the format `json`.
+    /// The request body for the `json` format.
     struct Document: Encodable {
         struct Entry: Encodable {
             let state: String
@@ -39,7 +39,7 @@ struct AlarmFormatter {
         let test: Bool?
     }
 
-    /// WeCom's robots accept at most 2048 bytes.
+    /// WeCom's bots accept at most 2048 bytes.
     private static let maxTextBytes = 2000
     private static let maxAppsInHeadline = 5
     private static let maxEntriesPerReport = 100
@@ -48,11 +48,11 @@ struct AlarmFormatter {
     /// Nil for a single node.
     let cluster: String?
     let node: NodeName
-    /// The URL of the console, or nil if it has none that a browser could open.
+    /// The URL of the console, or nil if no reachable address is known.
     let page: String?
     let directory: CurrentDirectory
 
-    /// Takes as many reports from the front as fit into one message, but at least one.
+    /// Returns as many leading reports as fit in one message, and always at least one.
     func batch(from reports: [AlarmReport]) -> Batch {
         var count = 1
         while count < reports.count, fits(reports.prefix(count + 1)) {
@@ -62,7 +62,9 @@ struct AlarmFormatter {
         return Batch(reports: Array(reports.prefix(count)), omittedCount: omitted.count)
     }
 
-    /// Returns the chat message, truncating a single oversized report but keeping the link after it.
+    /// Returns the text of the chat message.
+    ///
+    /// An oversized report is truncated to leave room for the link.
     func text(of batch: Batch) -> String {
         String(utf8: fullText(of: batch).utf8.prefix(maxBytesBeforeLink)) + link
     }
@@ -91,7 +93,7 @@ struct AlarmFormatter {
 
     private var maxBytesBeforeLink: Int { max(Self.maxTextBytes - link.utf8.count, 0) }
 
-    /// Leaves room for the last line to count any number of omitted alarms.
+    /// Reserves space for the "N more" line, however large N is.
     private func fits(_ reports: ArraySlice<AlarmReport>) -> Bool {
         let batch = Batch(reports: Array(reports), omittedCount: .max)
         return fullText(of: batch).utf8.count <= maxBytesBeforeLink
@@ -116,7 +118,7 @@ struct AlarmFormatter {
         return lines.map { $0.text(in: language) }.joined(separator: "\n")
     }
 
-    /// Drops a report if the others in the same state already give the cause of each of its alarms.
+    /// Drops a report if all of its alarms are explained by other reports in the same state.
     private func withoutRepeatedCauses(_ reports: [AlarmReport]) -> [AlarmReport] {
         AlarmReport.State.allCases.flatMap { state in
             let inThisState = reports.filter { $0.state == state }

@@ -2,7 +2,7 @@ import Basics
 import KeeperCore
 import Localization
 
-/// One line of a chat message, which says that some alarms were raised, have cleared or are still active.
+/// A line in a chat message that reports a group of alarms as raised, cleared or ongoing.
 struct AlarmReport {
     /// A message lists its reports in this order.
     enum State: String, CaseIterable {
@@ -25,7 +25,7 @@ struct AlarmReport {
     var message: Message { alarms[0].message }
     var credentialIDs: [CredentialID] { alarms.compactMap(\.credentialID) }
 
-    /// Divides alarms into reports, and keeps their order.
+    /// Groups alarms into reports, preserving their order.
     static func reports(of alarms: [Alarm], in state: State) -> [AlarmReport] {
         alarms.grouped { Key(kind: $0.kind, message: $0.message) }.map { AlarmReport(state: state, alarms: $0) }
     }

@@ -2,10 +2,10 @@ import KeeperCore
 import Localization
 import Logging
 
-/// Posts a node's messages to the webhook, and keeps an alarm raised for as long as the last one has failed.
+/// Posts a node's messages to the webhook, and raises an alarm if delivery fails.
 ///
-/// That alarm is sent like any other. So the node keeps trying even if only a test has failed, and the alarm ends by
-/// itself once the webhook works, whichever node the operator's next test reaches.
+/// That alarm is sent like any other, so the node keeps retrying even if only a test message failed. It clears
+/// automatically once the webhook recovers, even if the operator's next test goes to a different node.
 struct AlarmSender: Sendable {
     private static let source = "webhook"
 

@@ -2,15 +2,16 @@ import KeeperCore
 
 /// Decides which alarms go to the webhook, and when.
 ///
-/// An alarm is sent once it has lasted for `debounceInterval`, again at its reminder interval, and a last time when it
+/// An alarm is sent once it has lasted for `debounceInterval`, again at its reminder interval, and once more when it
 /// clears.
 struct AlarmTracker {
     /// How long an alarm must be present before it is raised, or absent before it is cleared.
     ///
     /// A takeover or a Redis restart finishes within this time.
     static let debounceInterval = Duration.seconds(60)
-    /// A shorter gap does not restart `debounceInterval`, or a Redis that fails every other command would never be
-    /// reported.
+    /// How long an alarm can be absent without restarting `debounceInterval`.
+    ///
+    /// Without this tolerance, intermittent Redis failures would never be reported.
     private static let maxGap = Duration.seconds(15)
 
     /// The state of one subject's alarm.

@@ -4,31 +4,31 @@ import FoundationEssentials
 package import KeeperConfiguration
 import KeeperCore
 
-/// Posts alarms to a chat robot or a program.
+/// Posts alarms to a chat bot or a program.
 package struct Webhook: Sendable {
     /// The result of posting one message.
     package struct Delivery: Equatable, Sendable {
         package let isDelivered: Bool
-        /// The status and the errcode, or why there was no response.
+        /// The HTTP status and errcode, or the reason there was no response.
         ///
-        /// It never shows the path or the query of the URL, because they contain the robot's key.
+        /// It never includes the URL's path or query, because they contain the bot's key.
         package let response: String
     }
 
     private static let timeout = Duration.seconds(5)
     private static let maxResponseBytes = 1 << 20
-    /// Shorter parts of a robot's URL are words such as `send`, not keys.
+    /// Shorter parts of a bot's URL are words such as `send`, not keys.
     private static let minKeyBytes = 8
 
     let formatter: AlarmFormatter
     private let settings: AlarmSettings
     private let proxy: Secret?
 
-    /// Nil if the configuration has no section `alarms`.
+    /// Nil if the configuration has no `alarms` section.
     package init?(_ configuration: Configuration, directory: CurrentDirectory) {
         guard let settings = configuration.alarms else { return nil }
         self.settings = settings
-        // The proxy is meant for WeChat's hosts, and only WeCom's robots are on one of those.
+        // The proxy is meant for WeChat's hosts, and only WeCom's bots are on one of those.
         proxy = settings.format == .wecom ? configuration.wechat.proxy : nil
         formatter = AlarmFormatter(
             language: settings.language,
@@ -39,7 +39,7 @@ package struct Webhook: Sendable {
         )
     }
 
-    /// Posts a message that is labeled as a test, with a timeout of five seconds.
+    /// Posts a test message with a five-second timeout.
     package func postTest() async -> Delivery {
         await post(.test)
     }
@@ -50,7 +50,7 @@ package struct Webhook: Sendable {
             let response = try await CurlClient.shared.send(request(for: batch, at: .now), timeout: Self.timeout)
             return delivery(status: response.status, body: response.body)
         } catch {
-            // A `CurlError` quotes no more of a URL than its host and port.
+            // A `CurlError` includes only the URL's host and port.
             return Delivery(isDelivered: false, response: "\(error)")
         }
     }
@@ -84,8 +84,8 @@ package struct Webhook: Sendable {
 
     /// Interprets the webhook's response.
     ///
-    /// Robots respond with 200 even if they drop the message. WeCom and DingTalk then set `errcode`, and Feishu sets
-    /// `code`. We check those fields in the `json` format too, in case it was configured with a robot's URL.
+    /// Bots respond with 200 even if they drop the message. WeCom and DingTalk then set `errcode`, and Feishu sets
+    /// `code`. We check those fields in the `json` format too, in case it was configured with a bot's URL.
     func delivery(status: Int, body: [UInt8]) -> Delivery {
         guard (200..<300).contains(status) else { return Delivery(isDelivered: false, response: "HTTP \(status)") }
 
@@ -107,7 +107,9 @@ package struct Webhook: Sendable {
         return Delivery(isDelivered: code == 0, response: response)
     }
 
-    /// The robot's error text, which matters because DingTalk uses one code for all its security settings.
+    /// Extracts the bot's error text.
+    ///
+    /// The code alone is not enough, because DingTalk uses one code for all its security settings.
     private func reason(in reply: JSON.Object) -> String? {
         guard let words = reply.string("errmsg") ?? reply.string("msg") else { return nil }
 
@@ -117,7 +119,7 @@ package struct Webhook: Sendable {
         return String(utf8: bytes[..<end]).redacting(secrets)
     }
 
-    /// The parts of the URL that may be a robot's key, and the signing secret.
+    /// The parts of the URL that may be a bot's key, and the signing secret.
     private var secrets: [String] {
         let url = settings.webhook
         let queryValues = url.query?.split(separator: "&").map { $0.drop { $0 != "=" }.dropFirst() } ?? []
@@ -130,13 +132,13 @@ package struct Webhook: Sendable {
         return secrets
     }
 
-    /// The console's URL, or nil for a single node that listens on an address such as 0.0.0.0 and advertises none.
+    /// Returns the console's URL, or nil if the node listens on a wildcard address and has no advertised URL.
     private static func page(of configuration: Configuration) -> String? {
         let url = configuration.alarms?.page ?? configuration.node.advertise
         return url.address.isConcrete ? url.text + "/" : nil
     }
 
-    /// The body that the robots of both WeCom and DingTalk take.
+    /// Builds the request body for WeCom and DingTalk bots.
     private func textMessage(of batch: AlarmFormatter.Batch) -> [UInt8] {
         let text = JSON.quoted(formatter.text(of: batch))
         return Array(#"{"msgtype":"text","text":{"content":\#(text)}}"#.utf8)

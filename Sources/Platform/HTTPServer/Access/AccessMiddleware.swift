@@ -4,8 +4,8 @@ import KeeperConfiguration
 
 /// Consults the `Gatekeeper` before a route's handler runs, and rejects a malformed path or a wrong method.
 ///
-/// Fast-path reads such as `GET /token` bypass this middleware. A check for our own routes belongs in
-/// `Gatekeeper.admit`, and one for every caller in `Requester.accept(as:)`.
+/// Fast-path reads such as `GET /token` bypass this middleware. Put checks for our own routes in `Gatekeeper.admit`,
+/// and checks that apply to every caller in `Requester.accept(as:)`.
 struct AccessMiddleware: RouterMiddleware {
     let route: Route
     /// The methods of all routes with the same path.
@@ -34,7 +34,8 @@ struct AccessMiddleware: RouterMiddleware {
             guard route.accepts(request.method) else { return wrongMethod(request) }
             let response = try await next(request, context)
 
-            // An admin may revoke its own key and must still get the response. A change checks the key when it commits.
+            // An admin may revoke its own key and must still get the response. The key is rechecked when the change is
+            // committed.
             if route.audience != .client(.admin) {
                 try context.requester.confirmAccess()
             }

@@ -14,7 +14,7 @@ package final class Attribution: Sendable {
         package var keyDigest: [UInt8]?
         /// The app that the request is for, once the caller has been authorized to use it.
         package var app: AppID?
-        /// The errcode of WeChat's last response.
+        /// The errcode from WeChat's last response.
         package var errcode = 0
         package var rid: String?
         /// One of our own errors that was returned as a response instead of being thrown.

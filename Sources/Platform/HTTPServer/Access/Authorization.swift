@@ -10,7 +10,9 @@ package struct Authorization {
     /// Nil for `Bearer`.
     let basicUser: String?
 
-    /// Whether the scheme is Basic, which browsers send automatically once an operator has logged in to the console.
+    /// Whether the scheme is Basic.
+    ///
+    /// Browsers send Basic credentials automatically once an operator has logged in to the console.
     package var isBasic: Bool { basicUser != nil }
 
     /// Parses a header value, or returns nil if it is malformed or uses another scheme.

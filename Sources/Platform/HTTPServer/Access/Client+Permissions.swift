@@ -17,7 +17,7 @@ extension Directory.KeyHolder {
 }
 
 extension Directory {
-    /// Returns the client with this id, which may be the synthetic client for callers that send an AppSecret.
+    /// Returns the client with this id, including the synthetic client for callers that send an AppSecret.
     func clientOrAppSecretHolder(id: String) -> Client? {
         if let client = client(id: id) { return client }
         guard id.hasPrefix(Client.appSecretPrefix) else { return nil }

@@ -8,16 +8,17 @@ struct Gatekeeper: Sendable {
     let limiter: RateLimiter
     let sessions: Sessions
 
-    /// Checks all of the route's requirements, and returns the client if the route is for clients.
+    /// Checks all of the route's requirements, and returns the authenticated client if the route requires one.
     ///
     /// A request reaches a route through the `AccessMiddleware` or, for a fast-path read, through the `ReadResponder`.
-    /// Both call this, but it checks only routes for clients: the drop-in paths and the gateway do their own
-    /// authentication. A check that applies to every caller belongs in `Requester.accept(as:)`.
+    /// Both call this, but it checks only client routes: the drop-in paths and the gateway do their own authentication.
+    /// A check that applies to every caller belongs in `Requester.accept(as:)`.
     ///
-    /// `authorization` is the value of that header, and `session` is the console's cookie. The header takes precedence.
+    /// `authorization` is the `Authorization` header, and `session` is the console's cookie. The header takes
+    /// precedence.
     ///
-    /// - Throws: 401 without a key, 403 without the permission, 400 for an unknown parameter, and 429 over the
-    ///   `limits`.
+    /// - Throws: 401 if the key is missing or invalid, 403 if the client lacks the permission, 400 for an unknown
+    ///   parameter, or 429 if the client is over its rate limit.
     func admit(
         _ requester: Requester,
         to route: Route,
@@ -66,7 +67,7 @@ struct Gatekeeper: Sendable {
     {
         let now = Date.now.unixSeconds
         guard let holder = sessions.holder(of: session, in: requester.directory, at: now) else { throw .keyMissing }
-        // `SameSite` does not keep out a page on another port or a sibling host.
+        // `SameSite` does not block requests from a page on another port or a sibling host.
         guard !isCrossSite else { throw APIError(.forbidden, .crossSite) }
         try requester.accept(as: holder)
         return holder.client
@@ -80,7 +81,7 @@ struct Gatekeeper: Sendable {
             // Observing has no side effects and uses no quota, so other sites may link to the console.
             return permission != .observe
         case .possibleForm:
-            // curl labels JSON as a form too, so only the operators' paths are this strict.
+            // curl labels JSON as a form too, so apply this check only to operator and admin routes.
             return permission == .operate || permission == .admin
         }
     }
@@ -95,7 +96,7 @@ extension Requester {
             attribution.record(app: app)
             return app
         } catch {
-            // Do not quote the name, which may be a secret in the wrong place.
+            // Do not echo the name, in case the caller passed a secret by mistake.
             switch error {
             case .ambiguous: throw APIError(.badRequest, .appidRequired)
             case .notFound: throw APIError(.notFound, .appNotFound)

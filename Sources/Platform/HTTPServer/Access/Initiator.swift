@@ -6,7 +6,7 @@ package enum Initiator: Sendable {
     case caller
     /// The browser reports that a page on another site triggered the request.
     case otherSite
-    /// No header identifies a page, but the body is not JSON.
+    /// The request has no browser headers, but the body is not JSON.
     ///
     /// A page can hide its origin, but its forms cannot send JSON.
     case possibleForm

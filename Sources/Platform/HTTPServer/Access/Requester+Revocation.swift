@@ -8,7 +8,7 @@ import NIOCore
 /// A request is authorized when its head arrives, but the client can delay the body and a handler may have to wait. So
 /// access is checked again as the body arrives, before a call is sent to WeChat, and before a route's response is sent.
 extension Requester {
-    /// The error to send if the authenticated client has lost access, or nil if it has not or there is no such client.
+    /// The error to send if the authenticated client has lost access, or nil otherwise.
     ///
     /// It is a 401 if the key has been revoked or has expired, and a 403 if the client has lost any permission.
     package var revocation: APIError? {

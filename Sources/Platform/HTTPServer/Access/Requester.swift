@@ -14,7 +14,9 @@ package struct Requester: Sendable {
 
     package let directory: Directory
     package let connection: Connection
-    /// All `X-Forwarded-For` headers joined into one list, which is untrusted input (use `origin` instead).
+    /// All `X-Forwarded-For` headers joined into one list.
+    ///
+    /// This is untrusted input. Use `origin` instead.
     package let forwardedFor: String?
     package let attribution = Attribution()
     /// The live directory, which `revocation` uses to check whether the client has since lost access.
@@ -58,7 +60,9 @@ package struct Requester: Sendable {
         return holder
     }
 
-    /// Returns whether the key has expired, and if so records the attempt so that the console shows who still uses it.
+    /// Returns whether the key has expired.
+    ///
+    /// Attempts to use an expired key are recorded, so that the console can show who is still using it.
     package func rejectIfExpired(_ key: Client.Key) -> Bool {
         guard key.hasExpired else { return false }
         attribution.update { $0.keyDigest = key.digest }
@@ -110,7 +114,9 @@ package struct Requester: Sendable {
         return list[(comma + 1)...]
     }
 
-    /// Parses the address of a hop, ignoring the port that some load balancers add (so the default port is arbitrary).
+    /// Parses a hop's address.
+    ///
+    /// Some load balancers append a port. It is discarded, so the value of `defaultPort` does not matter.
     private static func address(inHop bytes: ArraySlice<UInt8>) -> IPAddress {
         let hop = String(utf8: bytes).trimmed.printable()
         if let address = IPAddress(hop) { return address }

@@ -9,7 +9,9 @@ import Storage
 package struct Sessions: Sendable {
     package static let cookieName = "wxkeeper_session"
     package static let lifetimeSeconds = 12 * 3600
-    /// The permissions that a session can use, which exclude the gateway and anything that returns a token.
+    /// The permissions that a session can use.
+    ///
+    /// A session cannot call the gateway or read tokens.
     static let permissions: Set<Client.Permission> = [.observe, .operate, .admin]
     private static let cookiePrefix = Array("\(cookieName)=".utf8)
     /// Several times the length of the longest cookie that we issue.
@@ -17,7 +19,9 @@ package struct Sessions: Sendable {
 
     let keyring: Keyring
 
-    /// Returns our `NAME=VALUE` from a `Cookie` header, which may have thousands of other cookies in any encoding.
+    /// Extracts the session cookie, as `NAME=VALUE`, from a `Cookie` header.
+    ///
+    /// The header may contain thousands of other cookies in any encoding.
     static func cookie(in header: String) -> String? {
         let bytes = Array(header.utf8)
         let prefix = cookiePrefix
@@ -37,12 +41,14 @@ package struct Sessions: Sendable {
         return nil
     }
 
-    /// Returns the value of a new cookie, given `now` in Unix seconds.
+    /// Returns the value of a new cookie.
+    ///
+    /// `now` is in Unix seconds.
     package func issue(to holder: Directory.KeyHolder, at now: Int) -> String {
         value(for: holder, expiry: now + Self.lifetimeSeconds)
     }
 
-    /// Returns the logged-in client, or nil unless the cookie is authentic and both it and its key are valid at `now`.
+    /// Returns the logged-in client, or nil if the cookie is forged or expired or its key is no longer valid.
     func holder(of cookie: String, in directory: Directory, at now: Int) -> Directory.KeyHolder? {
         let parts = cookie.split(separator: ":", maxSplits: 2)
         guard parts.count == 3, let expiry = Int(parts[0]), now < expiry else { return nil }

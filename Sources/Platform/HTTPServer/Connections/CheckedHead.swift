@@ -3,13 +3,15 @@ import HTTPTypes
 import NIOHTTP1
 import NIOHTTPTypesHTTP1
 
-/// A request head that has passed the checks that NIO's decoder does not perform.
+/// A request head that has passed our own validation, in addition to NIO's.
 struct CheckedHead {
     static let maxTargetBytes = 4096
     /// The limit on all header names and values combined.
     static let maxHeaderBytes = 8192
     static let maxHeaderCount = 100
-    /// The methods that reach the router, while any other gets 501.
+    /// The supported methods.
+    ///
+    /// Anything else gets a 501.
     static let methods: [HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete, .options]
     private static let nonASCIIPlaceholder = "?"
     private static let browserHeaderNames = HTTPField.Name.browserHeaders.map(\.canonicalName)

@@ -4,7 +4,7 @@ import KeeperConfiguration
 package import NIOCore
 import Synchronization
 
-/// The state of a caller's connection that request handlers share with the server's connection table.
+/// Per-connection state shared between request handlers and the server's connection table.
 ///
 /// When there are too many connections, the table evicts some. Handlers record here which client is using the
 /// connection and when it must stay open. This class is thread-safe.
@@ -27,7 +27,9 @@ package final class Connection: Sendable {
     }
 
     package let channel: any Channel
-    /// The socket's remote address, which may be a proxy's (see `Requester.address` for the caller behind it).
+    /// The socket's remote address, which may belong to a proxy.
+    ///
+    /// Use `Requester.address` to get the caller's address.
     package let peerAddress: IPAddress
     private let currentUsage: Mutex<Usage>
     private let evictionState = Mutex(EvictionState.evictable)
@@ -84,7 +86,9 @@ package final class Connection: Sendable {
         }
     }
 
-    /// Sends `100 Continue` if the caller is waiting for it, which happens automatically only for small bodies.
+    /// Sends `100 Continue` if the caller is waiting for it.
+    ///
+    /// The server does this automatically for small bodies.
     package func sendContinue() {
         channel.triggerUserOutboundEvent(ContinueEvent(), promise: nil)
     }

@@ -1,16 +1,17 @@
 import NIOCore
 
-/// The connection limit and the timeouts of one port.
+/// The connection limit and timeouts for one port.
 package struct ConnectionLimits: Sendable {
     private static let maxAcceptsPerTick = 128
 
-    /// The caps of all features.
+    /// The resource limits for all features.
     let budget: ResourceBudget
     /// The maximum number of open connections.
     var count: Int
     /// The idle timeout.
     ///
-    /// It exceeds the 600 s of cloud load balancers, so that they never reuse a connection that we are closing.
+    /// It is longer than the 600 s timeout used by cloud load balancers, so that they never reuse a connection that we
+    /// are closing.
     var idle = TimeAmount.seconds(620)
     /// The timeout for a TLS handshake, and for a request head, measured from its first byte.
     var head = TimeAmount.seconds(10)

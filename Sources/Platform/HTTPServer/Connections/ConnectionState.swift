@@ -1,9 +1,9 @@
 import NIOCore
 import NIOHTTP1
 
-/// The state machine of one HTTP connection.
+/// The state machine for an HTTP connection.
 ///
-/// It does no I/O. The `ExchangeHandler` feeds it events with their times, and acts on the results.
+/// It does no I/O. The `ExchangeHandler` feeds it timestamped events and acts on the results.
 ///
 /// A connection normally goes through these phases:
 ///
@@ -67,7 +67,9 @@ struct ConnectionState {
     private(set) var phase: Phase
     /// When the phase began or last made progress.
     private var since: NIODeadline
-    /// The current request and its response, which is replaced when the connection returns to `idle`.
+    /// The current request and its response.
+    ///
+    /// Reset when the connection returns to `idle`.
     private var exchange = Exchange()
 
     // The socket and the server can change these in any phase.
@@ -96,7 +98,9 @@ struct ConnectionState {
     /// response would leave 128 KB in the kernel's receive buffer.
     var allowsReads: Bool { isReading || phase == .sending }
 
-    /// Whether input is read and discarded, because a caller may send its whole upload before it reads the response.
+    /// Whether input is being read and discarded.
+    ///
+    /// This is needed because a caller may send its whole upload before it reads the response.
     var isDiscardingInput: Bool { exchange.ending == .linger && !isReading }
 
     /// False if the request was rejected or timed out before the router responded.
@@ -105,7 +109,7 @@ struct ConnectionState {
     /// Whether closing the connection now would make a truncated response look complete to the caller.
     var wouldHideTruncation: Bool { exchange.isDelimitedByClose && (acceptsResponse || phase == .sending) }
 
-    /// True from the head of an accepted request until its end.
+    /// Whether a request's head has been accepted but its body has not been fully received.
     var isBodyIncomplete: Bool { exchange.isBodyIncomplete }
 
     /// Whether the head of the response has been written.
@@ -141,7 +145,7 @@ struct ConnectionState {
             ignoreRemainingInput()
             return .unwanted
         case .lingering:
-            // A rejected upload may take any time as long as it makes progress. The exception is a body that the router
+            // A rejected upload does not time out as long as it makes progress. The exception is a body that the router
             // is still waiting for, because the handler may be holding a slot.
             if !exchange.isBodyAbandoned {
                 since = now
@@ -172,7 +176,9 @@ struct ConnectionState {
         try exchange.countChunk(byteCount)
     }
 
-    /// Restarts the timeout of an upload to WeChat, whereas other bodies have a single deadline.
+    /// Restarts the timeout for an upload to WeChat.
+    ///
+    /// Other request bodies have a fixed deadline.
     mutating func uploadProgressed(at now: NIODeadline) {
         since = now
     }

@@ -2,13 +2,15 @@ import Basics
 import NIOCore
 import Synchronization
 
-/// Tracks the open connections, and evicts those of the heaviest users when there are too many.
+/// Tracks the open connections, and evicts from the heaviest users when the limit is reached.
 ///
 /// There are no quotas until the table is full, so one large farm of PHP workers may use all of it. Once it is full,
 /// each client is entitled to an equal share. All unauthenticated callers together get one such share, which is divided
 /// by address.
 final class ConnectionTable: Sendable {
-    /// A connection with a snapshot of its usage, because the live value could change during a sort.
+    /// A connection and a snapshot of its usage.
+    ///
+    /// The live value could change during a sort.
     private struct Candidate {
         let connection: Connection
         let usage: Connection.Usage

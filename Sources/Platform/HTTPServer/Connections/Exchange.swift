@@ -3,7 +3,9 @@ import NIOHTTP1
 
 /// The state of one request and its response, including their framing.
 struct Exchange {
-    /// What happens to the connection after the response, which can only change to a later case.
+    /// What happens to the connection after the response.
+    ///
+    /// The value only ever advances to a later case.
     enum Ending {
         case keepAlive
         case close
@@ -20,9 +22,10 @@ struct Exchange {
         case abandoned
     }
 
-    /// The budget for everything in a request except the body, which is the largest head plus its separators.
+    /// The budget for everything in a request except the body.
     ///
-    /// The decoder's own limits do not count whitespace or chunk extensions.
+    /// It fits the largest allowed head plus its separators. The decoder's own limits do not count whitespace or chunk
+    /// extensions.
     private static let maxFramingBytes = CheckedHead.maxTargetBytes + CheckedHead.maxHeaderBytes + 512
     /// Every chunk costs CPU time, and our own paths only take small bodies, some of them without authentication.
     private static let maxSmallBodyChunks = 256
@@ -38,10 +41,12 @@ struct Exchange {
     private var requestBody = RequestBody.notExpected
     private var mayRespondInChunks = true
     private var framingBytes = 0
-    /// Set only for a chunked body sent to one of our own paths, since a body for WeChat can be of any size.
+    /// How many more chunks to accept, or nil for no limit.
+    ///
+    /// Only our own paths have a limit, since an upload to WeChat can be any size.
     private var chunksLeft: Int?
 
-    /// True from the head of an accepted request until its end.
+    /// Whether a request's head has been accepted but its body has not been fully received.
     var isBodyIncomplete: Bool { requestBody != .notExpected }
     var isBodyAbandoned: Bool { requestBody == .abandoned }
 

@@ -8,9 +8,9 @@ import NIOTLS
 
 /// Allows one request at a time on a connection, and closes the connection when its `ConnectionState` says so.
 ///
-/// The handler sits behind NIO's decoder and encoder, so it sees the responses of both the `ReadHandler` and the
-/// router. After a request ends, no other request is decoded until the response has been written to the socket. A
-/// caller that never reads can therefore tie up at most one response.
+/// The handler sits behind NIO's decoder and encoder, so it sees responses from both the `ReadHandler` and the router.
+/// After a request ends, no other request is decoded until the response has been written to the socket. A caller that
+/// never reads can therefore tie up at most one response.
 ///
 /// If a caller pipelines a request behind one that is still in progress, it gets the first response and the connection
 /// closes. NIO's `HTTPServerPipelineHandler` would instead queue all such requests in memory.
@@ -27,7 +27,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         case end
     }
 
-    /// The settings that all connections of a server share.
+    /// The settings shared by all of a server's connections.
     struct Settings: Sendable {
         var limits: ConnectionLimits
         let standardHeaders: StandardHeaders
@@ -309,7 +309,8 @@ final class ExchangeHandler: ChannelDuplexHandler {
         promise?.succeed()
     }
 
-    /// Closes the connection, making sure that neither the caller nor the router takes a truncated body as complete.
+    /// Closes the connection, making sure that neither the caller nor the router mistakes a truncated body for a
+    /// complete one.
     private func close() {
         guard let context, state.phase != .closed else { return }
         if state.wouldHideTruncation {

@@ -1,7 +1,7 @@
 import Localization
 import NIOCore
 
-/// Detects from the first bytes that a caller uses the wrong protocol, and logs how to fix it.
+/// Checks a connection's first bytes for a protocol mismatch, and logs how to fix it.
 ///
 /// The caller only sees a closed connection, and neither NIOSSL nor the HTTP decoder would report the real cause.
 final class ProtocolCheck: ChannelInboundHandler {

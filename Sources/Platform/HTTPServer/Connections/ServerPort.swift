@@ -7,7 +7,9 @@ import NIOCore
 
 /// One address that the server listens on, and the connections that it accepts there.
 struct ServerPort: Sendable {
-    /// How much unsent data the kernel buffers for a caller that is not reading, instead of the default of megabytes.
+    /// How much unsent data the kernel buffers for a caller that is not reading.
+    ///
+    /// The default is several megabytes.
     private static let maxUnsentBytes: SocketOptionValue = 16 << 10
     /// How many connections the listener accepts beyond the limit, so that a full table still sees new connections.
     static let connectionSlack = 8
@@ -21,7 +23,9 @@ struct ServerPort: Sendable {
     let root: RootResponder
     let logger: Logger
 
-    /// Serves requests until it is canceled or shut down gracefully, in which case requests in progress are finished.
+    /// Serves requests until canceled or shut down.
+    ///
+    /// A graceful shutdown waits for in-flight requests to finish.
     /// - Parameter onListening: Called with the port number once the address is bound.
     /// - Throws: NIO's `IOError` if the address cannot be bound.
     func run(on eventLoops: any EventLoopGroup, onListening: @escaping @Sendable (Int) async -> Void) async throws {

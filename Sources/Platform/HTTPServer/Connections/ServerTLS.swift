@@ -18,7 +18,9 @@ final class ServerTLS: Sendable {
     var identity: TLSIdentity { current.withLock { $0.identity } }
     var context: NIOSSLContext { current.withLock { $0.context } }
 
-    /// Switches to a new identity, but keeps the context if it is unchanged so that callers can resume their sessions.
+    /// Switches to a new identity.
+    ///
+    /// Does nothing if the identity is unchanged, so callers can still resume their TLS sessions.
     func renew(_ next: TLSIdentity) throws {
         guard next != identity else { return }
         let context = try next.makeServerContext()

@@ -8,7 +8,9 @@ package final class AddressLimiter: Sendable {
         var count = 0
     }
 
-    /// All counts are reset when this many addresses are tracked, which is cheap and never causes a false rejection.
+    /// The maximum number of addresses to track.
+    ///
+    /// When it is reached, all counts are reset. That is cheap and never causes a false rejection.
     private static let maxAddresses = 10_000
 
     private let limit: Int

@@ -3,7 +3,9 @@ package import KeeperConfiguration
 import Localization
 import Synchronization
 
-/// Enforces each client's `limits` on this node, with counts that survive a reload.
+/// Enforces each client's `limits` on this node.
+///
+/// The counts survive a reload.
 ///
 /// It uses the generic cell rate algorithm: each request adds one interval to the client's debt, the debt shrinks as
 /// time passes, and a request is rejected if the debt would exceed the burst.
@@ -21,7 +23,7 @@ package final class RateLimiter: Sendable {
         fileprivate var burst: Duration {
             switch self {
             case .reads, .calls: .seconds(1)
-            // All servers of a farm notice an invalid token at the same moment.
+            // All servers in a farm notice an invalid token at the same moment.
             case .reports: .seconds(20)
             case .loggedRejections: .seconds(60)
             case .recordedRejections: .seconds(1000)

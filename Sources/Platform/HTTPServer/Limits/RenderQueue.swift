@@ -4,11 +4,11 @@ import HTTPTypes
 package import HummingbirdCore
 import KeeperConfiguration
 
-/// Renders large answers one at a time, away from the threads that serve callers, on at most half a core.
+/// Renders large responses one at a time on a background queue, using at most half a core.
 package final class RenderQueue: Sendable {
     private static let maxPauseSeconds = 1.0
 
-    /// An answer may have megabytes, and holds its slot until the caller has read it.
+    /// A response can be several megabytes, so it holds its slot until the caller has read it.
     let slots: Slots
     private let queue = DispatchQueue(label: "render")
 
@@ -16,7 +16,9 @@ package final class RenderQueue: Sendable {
         slots = Slots(cap)
     }
 
-    /// Reserves room for the answer to this request; throws 429 if its client has too many coming.
+    /// Reserves a slot for the response.
+    ///
+    /// - Throws: 429 if the client has too many requests in progress.
     package func admit(_ context: RouteContext) throws(APIError) -> Slots.Slot {
         guard let slot = slots.take(for: try context.requireClient().id) else {
             throw APIError(.tooManyRequests, .tooManyQueries, retryAfter: .seconds(1))
@@ -25,7 +27,9 @@ package final class RenderQueue: Sendable {
         return slot
     }
 
-    /// After each answer, the queue rests for as long as it has worked.
+    /// Runs `body` on the queue.
+    ///
+    /// The queue then pauses for as long as `body` took, up to one second.
     package func render(in slot: Slots.Slot, _ body: @escaping @Sendable () -> Response) async -> Response {
         defer { extendLifetime(slot) }
         return await withCheckedContinuation { continuation in

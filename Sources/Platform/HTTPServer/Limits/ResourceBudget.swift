@@ -1,7 +1,7 @@
 /// Divides a node's file descriptors, connections and memory among its features, so that none can starve another.
 ///
 /// A reserve for the lease and for renewals is set aside first. The features get their full caps if enough descriptors
-/// remain, which requires a limit of about 6 700. Otherwise all caps shrink proportionally.
+/// remain, which requires a limit of about 6,700. Otherwise all caps shrink proportionally.
 ///
 /// Every connection and request has a bounded size, and the full caps are chosen to fit in 512 MB.
 package struct ResourceBudget: Sendable {
@@ -16,7 +16,7 @@ package struct ResourceBudget: Sendable {
         }
     }
 
-    /// The caps of a node that has enough descriptors.
+    /// The caps that apply when there are enough descriptors.
     private enum Full {
         static let connections = 3072
         /// TLS doubles the memory that a connection can hold.
@@ -101,17 +101,19 @@ package struct ResourceBudget: Sendable {
     package let pushes = Cap(total: 768, perHolder: 512)
     /// Pushes whose body exceeds the memory that every connection is allowed, per address.
     package let largePushes = Cap(total: 64, perHolder: 8)
-    /// Pushes that are waiting for another cap, per address, with verified and unverified ones counted separately.
+    /// Pushes that are waiting for a slot, per address.
+    ///
+    /// Verified and unverified pushes are counted separately.
     package let waitingPushes = Cap(total: 256, perHolder: 128)
     /// Requests to `/events/ack`, per client.
     ///
-    /// On their way to the store, the ids take many times the body's size in memory.
+    /// Until they are stored, the parsed ids use many times more memory than the request body.
     package let acknowledgements = Cap(total: 128, perHolder: 64)
 
     /// Computes the caps, each of which is at least 1.
     ///
     /// - Parameters:
-    ///   - descriptors: The process's limit on open files. Below 1 024, the reserve may be too small.
+    ///   - descriptors: The process's limit on open files. Below 1,024, the reserve may be too small.
     ///   - eventLoops: The number of threads that serve `node.listen`.
     ///   - usesTLS: Whether `node.listen` uses TLS.
     ///   - hasPublicPort: Whether the node also listens on `node.public`.

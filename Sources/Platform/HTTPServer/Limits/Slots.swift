@@ -2,7 +2,9 @@ import Synchronization
 
 /// Limits how many requests of one kind are in progress, both in total and per holder.
 package final class Slots: Sendable {
-    /// One request in progress, whose slot is freed when this object is released.
+    /// A slot held by an in-flight request.
+    ///
+    /// The slot is freed when this object is deallocated.
     package final class Slot: Sendable {
         private let slots: Slots
         private let holder: String

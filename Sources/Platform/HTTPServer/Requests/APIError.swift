@@ -1,7 +1,9 @@
 package import HTTPTypes
 package import Localization
 
-/// An error that a handler throws, which is sent to the caller as `{"errcode": N, "errmsg": "…"}`.
+/// An error thrown by a handler.
+///
+/// It is sent to the caller as `{"errcode": N, "errmsg": "…"}`.
 package struct APIError: Error {
     package var status: HTTPResponse.Status
     package var message: Message
@@ -10,7 +12,9 @@ package struct APIError: Error {
     /// WeChat's errcode for this error, or nil to send the HTTP status as the errcode.
     package var errcode: Int?
     package var retryAfter: Duration?
-    /// Whether to respond with HTTP 200 as WeChat does, which leaves `status` for the log and the metrics only.
+    /// Whether to respond with HTTP 200 as WeChat does.
+    ///
+    /// If so, `status` is used only for logging and metrics.
     private(set) var isWeChatStyle = false
     /// Whether the failure is counted but not logged.
     private(set) var isRoutine = false
@@ -29,7 +33,9 @@ package struct APIError: Error {
         self.retryAfter = retryAfter
     }
 
-    /// The error for a request without a key, which is not logged because every browser's first request lacks one.
+    /// The error for a request without a key.
+    ///
+    /// It is not logged, because a browser's first request never has a key.
     package static var keyMissing: APIError {
         var failure = APIError(.unauthorized, .keyMissing)
         failure.isRoutine = true

@@ -16,7 +16,9 @@ package struct JSONResponse: Sendable {
     package private(set) var headers: [(name: String, value: String)] = []
     package let body: ByteBuffer
 
-    /// Creates a successful response, where `epoch` is the term of the leader that fetched the credential.
+    /// Creates a successful response.
+    ///
+    /// `epoch` is the term of the leader that fetched the credential.
     package init(_ json: consuming JSONWriter, epoch: Epoch? = nil) {
         status = .ok
         body = json.finish()

@@ -1,6 +1,8 @@
 import Basics
 
-/// A minimal `multipart/form-data` parser for an appid and a secret, since PHP's curl posts an array in that format.
+/// A minimal `multipart/form-data` parser for reading an appid and a secret.
+///
+/// PHP's curl uses this format when it posts an array.
 enum MultipartForm {
     private static let maxLines = 100
     private static let maxNameBytes = 64

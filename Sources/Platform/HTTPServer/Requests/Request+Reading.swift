@@ -46,7 +46,9 @@ extension Request {
         return Array(buffer: bytes)
     }
 
-    /// Reads the small body of a POST that may contain the key, and returns no bytes for any other method.
+    /// Reads a small POST body before authentication, since it may contain the key.
+    ///
+    /// Returns an empty array for other methods.
     package func collectUnauthenticatedBody() async throws(APIError) -> [UInt8] {
         guard method == .post else { return [] }
         return try await collectBody(maxBytes: RequestParameters.maxUnauthenticatedBodyBytes)
@@ -71,6 +73,8 @@ extension HTTPField.Name {
     package static let xForwardedFor = Self("X-Forwarded-For")!
     package static let xRealIP = Self("X-Real-IP")!
 
-    /// The headers that identify a page, without which a request's initiator is never `otherSite`.
+    /// The headers that browsers use to identify the originating page.
+    ///
+    /// A request with none of them is never treated as `otherSite`.
     package static let browserHeaders: [Self] = [.secFetchSite, .origin, .referer]
 }

@@ -10,7 +10,7 @@ package final class RequestLog: Sendable {
 
     private let logger: Logger
     private let throttled: ThrottledLogger
-    /// The counts start at zero, or Prometheus's `increase` would miss the first rejection.
+    /// The counts are initialized to zero, because otherwise Prometheus's `increase` would miss the first rejection.
     private let counts = Mutex(Dictionary(uniqueKeysWithValues: rejectionStatuses.map { ($0.code, 0) }))
 
     package init(_ logger: Logger) {
@@ -18,7 +18,7 @@ package final class RequestLog: Sendable {
         throttled = ThrottledLogger(logger)
     }
 
-    /// The number of requests rejected for their key, permissions or rate, by HTTP status.
+    /// The number of requests rejected by authentication, authorization or rate limiting, by HTTP status.
     package var rejectionCounts: [Int: Int] { counts.withLock { $0 } }
 
     /// Counts and logs a failure if its status is 401, 403 or 429.

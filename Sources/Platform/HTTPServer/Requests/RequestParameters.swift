@@ -7,7 +7,9 @@ package struct RequestParameters: Sendable {
     package static let maxBodyBytes = 16 << 10
     /// The limit for a body that contains the key, and so has to be read before authentication.
     package static let maxUnauthenticatedBodyBytes = 4 << 10
-    /// The most parameters in a call to WeChat, since each costs a few hashes even for an unauthenticated caller.
+    /// The maximum number of parameters in a call to WeChat.
+    ///
+    /// Each one costs a few hashes, even for an unauthenticated caller.
     package static let maxCount = 100
     /// Parsing one extra parameter lets `exceedsLimit` detect that the rest was skipped.
     private static let parsingLimit = maxCount + 1
@@ -18,7 +20,9 @@ package struct RequestParameters: Sendable {
 
     package init() {}
 
-    /// Parses a query, keeping `+` as is: programs paste Base64 keys into URLs, and none of our values has a space.
+    /// Parses a query, leaving `+` unchanged.
+    ///
+    /// Programs paste Base64 keys into URLs, and none of our values has a space.
     package init(query: ArraySlice<UInt8>) {
         pairs = Form.fields(query, limit: Self.parsingLimit, plusIsSpace: false)
     }
@@ -64,7 +68,9 @@ package struct RequestParameters: Sendable {
         return value
     }
 
-    /// Returns an integer from 1 to `max`, or nil if the parameter is missing, and throws 400 for any other value.
+    /// Returns an integer from 1 to `max`, or nil if the parameter is missing.
+    ///
+    /// - Throws: 400 if the value is invalid.
     package func number(_ name: String, max: Int) throws(APIError) -> Int? {
         guard let found = self[name] else { return nil }
         guard let number = Int(found), (1...max).contains(number) else {
@@ -73,7 +79,9 @@ package struct RequestParameters: Sendable {
         return number
     }
 
-    /// Returns the matching case, or nil if the parameter is missing, and throws 400 for any other value.
+    /// Returns the matching case, or nil if the parameter is missing.
+    ///
+    /// - Throws: 400 if the value is invalid.
     package func choice<Choice>(_ name: String, of type: Choice.Type) throws(APIError) -> Choice?
     where Choice: RawRepresentable<String> & CaseIterable {
         guard let found = self[name]?.printable() else { return nil }
@@ -83,7 +91,9 @@ package struct RequestParameters: Sendable {
         return choice
     }
 
-    /// Returns whether the value is `true`, and throws 400 unless it is `true`, `false` or missing.
+    /// Returns a Boolean parameter, or false if it is missing.
+    ///
+    /// - Throws: 400 if the value is not `true` or `false`.
     package func flag(_ name: String) throws(APIError) -> Bool {
         enum Flag: String, CaseIterable {
             case `true`, `false`

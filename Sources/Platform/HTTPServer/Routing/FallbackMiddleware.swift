@@ -2,11 +2,11 @@ import Basics
 import HTTPTypes
 import Hummingbird
 
-/// Offers every request that has no route to the fallback, and responds with 404 if that declines it.
+/// Passes unmatched requests to the fallback, and responds with 404 if the fallback does not handle them.
 struct FallbackMiddleware: RouterMiddleware {
     let fallback: RouteTable.Fallback
     let gatekeeper: Gatekeeper
-    /// For the suggestion in a 404.
+    /// The paths that a 404 response can suggest.
     let knownPaths: [String]
 
     @concurrent

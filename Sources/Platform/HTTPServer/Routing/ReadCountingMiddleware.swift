@@ -2,7 +2,9 @@ import FoundationEssentials
 import HTTPTypes
 import Hummingbird
 
-/// Counts the reads that the router handles, while the `ReadResponder` counts those on the fast path.
+/// Counts the reads that the router handles.
+///
+/// The `ReadResponder` counts fast-path reads.
 struct ReadCountingMiddleware: RouterMiddleware {
     let path: String
     let observer: any RequestObserver

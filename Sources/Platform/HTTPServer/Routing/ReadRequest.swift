@@ -5,7 +5,7 @@ package import KeeperConfiguration
 /// A request for a token or a ticket, received by either the router or the `ReadHandler`.
 package struct ReadRequest {
     package let method: HTTPRequest.Method
-    /// The path as the route spells it.
+    /// The route's canonical path.
     package let path: String
     package let query: RequestParameters
     package let body: [UInt8]

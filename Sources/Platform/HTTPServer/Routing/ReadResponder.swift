@@ -5,12 +5,14 @@ import KeeperConfiguration
 import Localization
 import NIOHTTP1
 
-/// The fast path for reads, which bypasses the router but uses the same `Gatekeeper`.
+/// The fast path for reads.
 ///
-/// It handles only the common forms of a read. The router handles the others, such as HEAD, extra slashes, a chunked
-/// body or a request from a browser.
+/// It bypasses the router but uses the same `Gatekeeper`. It handles only the common forms of a read. The router
+/// handles the others, such as HEAD, extra slashes, a chunked body or a request from a browser.
 struct ReadResponder: Sendable {
-    /// A read whose head has arrived, which is a class so that it is not copied while it waits for its body.
+    /// A read whose head has arrived.
+    ///
+    /// This is a class to avoid copies while the body is being received.
     final class PendingRead {
         let request: CheckedHead
         var body: [UInt8] = []

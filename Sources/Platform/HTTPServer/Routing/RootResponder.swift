@@ -5,9 +5,9 @@ import Localization
 import Logging
 import NIOCore
 
-/// Gives each request its context, hands it to the router, and turns whatever is thrown into a response.
+/// Gives each request its context, hands it to the router, and converts errors into responses.
 struct RootResponder: HTTPResponder {
-    /// All that Hummingbird knows about a request.
+    /// The minimal request context that Hummingbird creates.
     struct Context: InitializableFromSource {
         let channel: any Channel
         let logger: Logger
@@ -24,7 +24,9 @@ struct RootResponder: HTTPResponder {
 
     let router: RouterResponder<RouteContext>
     let connections: ConnectionTable
-    /// The connections that have sent a large head, which Hummingbird keeps in memory until their next request.
+    /// The connections that have sent a large head.
+    ///
+    /// Hummingbird keeps a head in memory until the connection's next request.
     let largeHeads: ConnectionTable
     let directory: CurrentDirectory
     let log: RequestLog
@@ -53,7 +55,7 @@ struct RootResponder: HTTPResponder {
             log.record(failure, from: requester.address)
             return Response(failure, to: request)
         } catch let error as HTTPError where error.status == .notFound {
-            // This happens only at `node.public`, whose router has no gateway behind it.
+            // This happens only on `node.public`, which does not fall back to the gateway.
             return Response(APIError(.notFound, .unknownPath(suggestion: nil)), to: request)
         } catch {
             // Handlers also fail when the caller has disconnected. That is not a server error, and needs no response.

@@ -5,7 +5,9 @@ package import KeeperConfiguration
 /// One row of the route table.
 package struct Route: Sendable {
     package typealias Handler = @Sendable (Request, RouteContext) async throws -> Response
-    /// Responds from memory, and so may run on the event loop, or returns nil to leave the request to the `Handler`.
+    /// A fast-path handler that responds from memory and may run on the event loop.
+    ///
+    /// It returns nil to pass the request on to the `Handler`.
     package typealias Read = @Sendable (ReadRequest) throws(APIError) -> JSONResponse?
 
     /// Who a route is for, which determines how its requests are authenticated.
@@ -62,7 +64,7 @@ package struct Route: Sendable {
         }
     }
 
-    /// Returns a route that is also served at `node.public`.
+    /// Returns a route that is also served on `node.public`.
     package func madePublic() -> Route {
         var route = self
         route.isPublic = true
@@ -96,7 +98,9 @@ package struct Route: Sendable {
         audience == .sdk ? failure.inWeChatStyle : failure
     }
 
-    /// Programs join base URLs carelessly, but paths that a proxy may want to block have only one spelling.
+    /// Whether the route still matches if the path has extra slashes.
+    ///
+    /// Clients often add one when they append a path to a base URL. Paths that a proxy might block must match exactly.
     var toleratesExtraSlashes: Bool {
         ![.client(.observe), .client(.operate), .client(.admin), .peer].contains(audience)
     }

@@ -14,7 +14,9 @@ package struct RouteContext: RequestContext {
     var coreContext: CoreRequestContextStorage
     package let requester: Requester
     package let query: RequestParameters
-    /// The authenticated client, which the `AccessMiddleware` sets on every route for clients.
+    /// The authenticated client.
+    ///
+    /// The `AccessMiddleware` sets this for every client route.
     var client: Client?
 
     init(source: Source) {
@@ -23,7 +25,7 @@ package struct RouteContext: RequestContext {
         query = source.query
     }
 
-    /// The value of `{name}` in the route's path, which names an app or a client.
+    /// The app or client name from the `{name}` path parameter.
     package var name: String { (parameters.get("name") ?? "").printable(limit: 200) }
 
     package func requireClient() throws(APIError) -> Client {

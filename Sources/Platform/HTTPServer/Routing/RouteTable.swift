@@ -12,7 +12,7 @@ package protocol RequestObserver: Sendable {
     func recordRead(at path: String, by requester: Requester, hasFailed: Bool)
 }
 
-/// Every path that a node serves itself, from which it builds its routers.
+/// The routes that a node serves itself, used to build its routers.
 package struct RouteTable: Sendable {
     /// Responds to a request that has no route, or returns nil for a 404.
     package typealias Fallback = @Sendable (Request, RouteContext) async -> Response?
@@ -22,9 +22,9 @@ package struct RouteTable: Sendable {
     let gatekeeper: Gatekeeper
     let observer: any RequestObserver
 
-    /// Whether a request's target has a route, with its slashes ignored.
+    /// Whether a request's target matches a route, ignoring extra slashes.
     ///
-    /// Where a route has a `{name}`, every path with the same first segment counts.
+    /// A route with a `{name}` parameter matches any path with the same first segment.
     func contains(target: String) -> Bool {
         let segments = target.prefix { $0 != "?" && $0 != "#" }.split(separator: "/")
         return routes.contains { route in
@@ -33,7 +33,7 @@ package struct RouteTable: Sendable {
         }
     }
 
-    /// The router at `node.listen`.
+    /// The router for `node.listen`.
     func makeRouter() -> RouterResponder<RouteContext> {
         let router = Router(context: RouteContext.self)
         let knownPaths = Array(Set(routes.map(\.path)))

@@ -1,7 +1,9 @@
 import Basics
 package import KeeperCore
 
-/// Validates settings from the API with the same code as those in the file (`Reader.isFromAPI` marks the differences).
+/// Validates settings from the API using the same code that reads the configuration file.
+///
+/// See `Reader.isFromAPI` for the differences.
 extension JSONValue {
     private static let allowedGrace = Duration.zero ... .seconds(30 * 86_400)
 
@@ -17,14 +19,14 @@ extension JSONValue {
     /// Applies the body of a `PUT` to a client's stored settings.
     package func patched(asClient id: String, with patch: JSONValue) -> JSONValue {
         var changes = patch.changes(from: client(id: id)?.settings).members
-        // Only an admin has a default for `apps`, so new permissions may need the unchanged value to be stored.
+        // Only admins have a default for `apps`, so store it whenever the permissions change, even if it is unchanged.
         if changes["can"] != nil {
             changes["apps"] = patch.members["apps"]
         }
         return patched(with: .mapping(changes))
     }
 
-    /// Drops the settings that only repeat what `GET` shows.
+    /// Drops settings that are unchanged from the `GET` response.
     ///
     /// Storing them would turn defaults and inherited values into explicit ones, and list them in the history.
     private func changes(from shown: JSONValue?) -> JSONValue {
@@ -35,7 +37,7 @@ extension JSONValue {
 
     /// Validates these settings for an app that will be added to the directory or replace one in it.
     /// - Parameter patch: The patch that produced these settings.
-    /// - Throws: All errors at once.
+    /// - Throws: An error that lists every problem found.
     package func check(asApp id: AppID, after patch: JSONValue, in directory: Directory) throws(ConfigurationError) {
         let section = section(named: id.rawValue, in: "appid")
         section.reader.subscriberNetworks = directory.configuration.node.subscriberNetworks
@@ -51,7 +53,7 @@ extension JSONValue {
 
     /// Validates these settings for a client that will be added to the directory or replace one in it.
     /// - Parameter patch: The patch that produced these settings.
-    /// - Throws: All errors at once.
+    /// - Throws: An error that lists every problem found.
     package func check(asClient id: String, after patch: JSONValue, in directory: Directory) throws(ConfigurationError)
     {
         // A removed app may stay in the lists that already contain it.
@@ -76,7 +78,7 @@ extension JSONValue {
         try section.reader.finish()
     }
 
-    /// Reads the body of a key rotation, and returns how long the previous keys stay valid, if it specifies that.
+    /// Reads the grace period for old keys from a key rotation request, or returns nil if it is omitted.
     package func grace() throws(ConfigurationError) -> Duration? {
         let body = ConfigNode(reader: Reader.forAPI(), source: "", yaml: yaml)
         let grace = body.key("grace").duration(in: Self.allowedGrace)

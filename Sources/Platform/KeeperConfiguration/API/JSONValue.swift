@@ -1,7 +1,7 @@
-/// The settings of an app or a client as JSON, or any part of them.
+/// A JSON value that holds all or part of an app's or client's settings.
 ///
-/// As in the file, numbers and Booleans are kept as text until a key interprets them. Printing a value does not show
-/// its contents, because it may hold an AppSecret.
+/// As in the file, numbers and Booleans are kept as text until the setting is read. Printing a value does not show its
+/// contents, because it may hold an AppSecret.
 package enum JSONValue: Equatable, Sendable, CustomReflectable {
     case null
     case text(String)
@@ -34,7 +34,9 @@ package enum JSONValue: Equatable, Sendable, CustomReflectable {
         return text
     }
 
-    /// The value at a path of keys; setting it creates the mappings along the way.
+    /// The value at a key path.
+    ///
+    /// Setting it creates any missing intermediate mappings.
     package subscript(at path: [String]) -> JSONValue? {
         get { path.reduce(Optional(self)) { value, key in value?.members[key] } }
         set {

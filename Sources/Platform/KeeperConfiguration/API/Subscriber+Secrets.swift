@@ -1,7 +1,7 @@
 import Basics
 
 extension Subscriber {
-    /// Completes the subscribers in a patch from the app's stored settings.
+    /// Fills in missing subscriber secrets in a patch from the app's stored settings.
     ///
     /// A patch replaces the whole list, but the caller cannot read the subscribers' secrets to send them again.
     static func restoreSecrets(in patch: inout JSONValue, from stored: JSONValue) {

@@ -8,7 +8,9 @@ package final class CurrentDirectory: Sendable {
         current = Mutex(directory)
     }
 
-    /// The current snapshot, which each request reads once so that it sees a consistent view.
+    /// The current snapshot.
+    ///
+    /// Each request reads this once, so that it sees a consistent view.
     package var value: Directory { current.withLock { $0 } }
 
     /// Installs a new directory.

@@ -22,7 +22,9 @@ package final class Directory: Sendable {
     package enum AppRejection: Error {
         /// The request matches more than one app that the client may use.
         case ambiguous
-        /// The app does not exist, which is revealed only to a client that may use all apps.
+        /// The app does not exist.
+        ///
+        /// This is revealed only to clients with access to all apps.
         case notFound
         /// The client may not use the app, whether or not it exists.
         case notAllowed
@@ -31,7 +33,7 @@ package final class Directory: Sendable {
     private static let maxKeyBytes = 2048
 
     package let configuration: Configuration
-    /// The subscribers of all apps, in configuration order.
+    /// Every app's subscribers, in configuration order.
     package let subscribers: [Subscriber]
     private let holdersByDigest: [[UInt8]: KeyHolder]
     private let clientsByID: [String: Client]
@@ -143,8 +145,9 @@ package final class Directory: Sendable {
         holderIncludingExpired(ofKey: key) != nil
     }
 
-    /// Whether a client with this permission has the address in its `from`, or has no `from` and the address is
-    /// private.
+    /// Whether any client with this permission lists the address in its `from` setting.
+    ///
+    /// A client without that setting matches any private address.
     package func hasClient(at address: IPAddress, with permission: Client.Permission) -> Bool {
         networksByPermission[permission, default: []].contains { $0.contains(address) }
     }

@@ -107,7 +107,7 @@ extension Allowed {
         Allowed(en: "up to 64 letters, digits and \(punctuation)", zh: "字母、数字和 \(punctuation)，最多 64 个字符")
     }
 
-    /// Lists `words`, and suggests the one that is closest to what was written, if any is close.
+    /// Lists `words`, and suggests a close match for `written` if there is one.
     package static func oneOf(_ words: [String], insteadOf written: String) -> Allowed {
         let list = words.joined(separator: ", ")
         guard let closest = Suggestion.closest(to: written, among: words) else {
@@ -143,7 +143,7 @@ extension Allowed {
         zh: "${NAME}；要表示 ${ 本身请写 $${"
     )
 
-    /// Adds that an environment variable can be used instead of the key.
+    /// Adds a hint that an environment variable can be used instead of the key.
     package func orVariable(_ name: String) -> Allowed {
         Allowed.advice(en: "\(self). You can also set \(name)", zh: "\(self)；也可以设置 \(name)")
     }
@@ -166,8 +166,8 @@ extension Allowed {
     package static let secretAsText = Allowed(en: "the secret itself, as a string", zh: "字符串形式的 AppSecret")
 
     package static let keyDigest = Allowed(
-        en: "the 64 hex digits that wxkeeper keygen prints",
-        zh: "wxkeeper keygen 输出的 64 位十六进制数"
+        en: "the 64 hex digits printed by `wxkeeper keygen`",
+        zh: "`wxkeeper keygen` 输出的 64 位十六进制数"
     )
 
     // MARK: Files and certificates
@@ -291,7 +291,7 @@ extension Allowed {
 
     package static let listedAppid = Allowed(en: "an appid that is listed under apps", zh: "apps 里已有的 appid")
 
-    package static let configuredAppid = Allowed(en: "an appid that wxkeeper app list shows", zh: "已添加的 appid")
+    package static let configuredAppid = Allowed(en: "an appid listed by `wxkeeper app list`", zh: "已添加的 appid")
 
     package static let pathPrefix = Allowed(
         en: "a path prefix without *, such as /cgi-bin/message/",
@@ -304,7 +304,7 @@ extension Allowed {
 
     package static func aesKey(length: Int) -> Allowed {
         Allowed(
-            en: "the EncodingAESKey from WeChat's console, which has \(length) letters and digits",
+            en: "the EncodingAESKey from WeChat's console (\(length) letters and digits)",
             zh: "微信后台的 EncodingAESKey，由 \(length) 位字母和数字组成"
         )
     }

@@ -1,7 +1,7 @@
 package import Basics
 package import Localization
 
-/// The description of a configuration problem, which follows its file, line and key.
+/// The description of a configuration problem, printed after the file, line and key.
 ///
 /// Paths and URLs come from the operator and are not truncated, because the advice is useless with half a path.
 package struct ProblemText: Localizable, Hashable, Sendable {

@@ -1,5 +1,7 @@
 extension ConfigNode {
-    /// Records that this value is not what is `allowed`, describing the actual value unless `found` is given.
+    /// Records an invalid value.
+    ///
+    /// `found` defaults to a description of the value.
     func reject(found: Found? = nil, allowed: Allowed) {
         let found = found ?? foundValue
         guard !isGiven, let variableName else {
@@ -24,13 +26,17 @@ extension ConfigNode {
         reader.warnings.append(Problem(explanation, source: source, line: line, keyPath: keyPath))
     }
 
-    /// Rejects this key if it has a value, because it has no effect without `setting`.
+    /// Rejects this key if it has a value.
+    ///
+    /// The error explains that the key requires `setting`.
     func forbid(without setting: String) {
         guard isGiven else { return }
         reject(found: .keyWithoutEffect, allowed: .only(with: setting))
     }
 
-    /// The same value, except that a value from the API is rejected and treated as omitted.
+    /// This value, restricted to the configuration file.
+    ///
+    /// A value from the API is rejected and treated as omitted.
     var onlyInFile: ConfigNode {
         guard reader.isFromAPI else { return self }
         if isGiven {

@@ -75,7 +75,7 @@ extension ConfigNode {
         }
     }
 
-    /// Reads a date such as `2027-01-31`, and returns the Unix second at which that day ends in UTC.
+    /// Reads a date such as `2027-01-31`, and returns the end of that day (UTC) as a Unix timestamp.
     func endOfDay() -> Int? {
         read(.date) { day in
             guard let start = Date(rfc3339: day + "T00:00:00Z") else { return nil }

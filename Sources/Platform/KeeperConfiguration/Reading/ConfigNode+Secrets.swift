@@ -10,7 +10,9 @@ extension ConfigNode {
     private static let maxSecretFileBytes = 4096
     private static let secretSources = ["file", "env", "value"]
 
-    /// Reads a secret, with a lower `minLength` for passwords that are chosen by another system.
+    /// Reads a secret.
+    ///
+    /// Pass a lower `minLength` for passwords that are chosen by another system.
     func secret(minLength: Int = minSecretLength) -> Secret? {
         guard isGiven || isRequired else { return nil }
         guard let text = secretText() else { return nil }
@@ -23,7 +25,9 @@ extension ConfigNode {
         return Secret(text)
     }
 
-    /// Reads a client key and returns its SHA-256, which the file may also give directly as `{ sha256: … }`.
+    /// Reads a client key and returns its SHA-256 digest.
+    ///
+    /// The file can also specify the digest directly as `{ sha256: … }`.
     func keyDigest() -> [UInt8]? {
         if !isFromVariable {
             guard let source = onlyKey(of: ["sha256"] + Self.secretSources) else { return nil }
@@ -35,7 +39,9 @@ extension ConfigNode {
         return Crypto.sha256(clientKey.reveal().utf8)
     }
 
-    /// Reads a URL that may contain a password, and so can be written either as plain text or as a secret.
+    /// Reads a URL that may contain a password.
+    ///
+    /// It can be written either as plain text or as a secret.
     func plainOrSecretText(_ allowed: Allowed) -> String? {
         if isMapping { return secretText() }
 

@@ -38,7 +38,7 @@ struct ConfigNode {
     var isGiven: Bool { yaml?.isNull == false }
     var isList: Bool { yaml?.items != nil }
     var isMapping: Bool { yaml?.entries != nil }
-    /// Whether the value comes from the overriding variable, which is the only case where `source` is that name.
+    /// Whether the value comes from the overriding environment variable.
     var isFromVariable: Bool { source == variableName }
     /// The text before `${NAME}` substitution, or nil for a list, a mapping or a missing value.
     var written: String? { yaml?.text }
@@ -48,7 +48,9 @@ struct ConfigNode {
     /// The same value, marked as required.
     var required: ConfigNode { required(if: true) }
 
-    /// The same value, which may be omitted but not left blank, since that would silently lift a restriction.
+    /// The same value, marked so that it can be omitted but not left blank.
+    ///
+    /// A blank value would otherwise silently lift a restriction.
     var notBlank: ConfigNode { required(if: isPresent) }
 
     func required(if condition: Bool) -> ConfigNode {
@@ -84,7 +86,9 @@ struct ConfigNode {
         return value
     }
 
-    /// Reads an environment variable, whose problems are reported under this key path.
+    /// Reads an environment variable.
+    ///
+    /// Any problems are reported under this key path.
     func variable(_ name: String) -> ConfigNode {
         let text = reader.variable(name)?.trimmed ?? ""
         let yaml = text.isEmpty ? nil : YAML(content: .text(text))
@@ -130,7 +134,9 @@ struct ConfigNode {
         return []
     }
 
-    /// Returns the value for an item in this list, which must not be blank.
+    /// Returns the value for an item in this list.
+    ///
+    /// A blank item is an error.
     func item(at index: Int, _ yaml: YAML?) -> ConfigNode {
         ConfigNode(
             reader: reader,

@@ -32,11 +32,13 @@ final class Reader {
     var warnings: [Problem] = []
     /// Whether the file is world-readable and no warning has been issued for that yet.
     var needsPublicFileWarning = false
-    /// The keys that were read in each kind of section, such as `apps[]`, in the order in which errors suggest them.
+    /// The keys that were read in each kind of section, such as `apps[]`.
+    ///
+    /// Error messages list them in this order.
     var knownKeys: [String: [String]] = [:]
     /// The variables that were read, whether or not they are set.
     var knownVariables: Set<String> = []
-    /// The paths of the files that were asked for, before `resolve`.
+    /// The unresolved paths of all referenced files.
     var namedFiles: Set<String> = []
     /// The key path at which each unique value was last seen.
     var uniqueValues: [UniqueValue: String] = [:]
@@ -89,7 +91,9 @@ final class Reader {
         guard errors.isEmpty else { throw makeError() }
     }
 
-    /// Collects the errors without duplicates: first those in the file, by line, and then those in variables.
+    /// Collects and deduplicates the errors.
+    ///
+    /// File errors come first, in line order, followed by errors in environment variables.
     private func makeError() -> ConfigurationError {
         // If a line has a full-width colon or a similar character, its other errors are just consequences of that.
         var problems = Lookalikes.problems(in: bytes, file: file ?? "")

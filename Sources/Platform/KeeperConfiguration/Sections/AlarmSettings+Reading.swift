@@ -2,7 +2,7 @@ import Basics
 import Localization
 
 extension AlarmSettings {
-    /// The link must leave room for the alarm in a 2 000-byte message.
+    /// The link must leave room for the alarm in a 2,000-byte message.
     private static let maxPageBytes = 300
 
     /// Reads `alarms`, or returns nil if the section is omitted or blank or its webhook is invalid.

@@ -66,8 +66,7 @@ extension App {
             }
         }
 
-        // Otherwise an API caller could have the secret of an app that another admin added sent to a server of their
-        // choice.
+        // Allow this only in the file. Otherwise an API caller could redirect an app's secret to their own server.
         baseURL = section.key("base-url").onlyInFile.wechatURL()?.text
         tickets = Self.tickets(in: section.key("tickets"), isWeCom: isWeCom)
         jsDomains = section.key("js-domains").list(mayBeEmpty: false).compactMap(Self.jsDomain)

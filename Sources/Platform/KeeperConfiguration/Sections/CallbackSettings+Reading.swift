@@ -5,7 +5,9 @@ extension CallbackSettings {
     static let minTokenLength = 3
     private static let aesKeyLength = 43
 
-    /// The values of `mode`, as in WeChat's console (in compatible mode we read only the encrypted part of a push).
+    /// The values of `mode`, as in WeChat's console.
+    ///
+    /// In compatible mode, we read only the encrypted part of a push.
     enum Mode: String, CaseIterable {
         case safe, compatible, plain
     }

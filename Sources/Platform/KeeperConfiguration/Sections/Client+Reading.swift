@@ -7,8 +7,8 @@ extension Client {
 
     /// Reads `clients`.
     ///
-    /// `WXKEEPER_CLIENT_KEY` replaces the keys of the client `default`, or adds that client if it does not exist.
-    /// `WXKEEPER_ADMIN_KEY` does the same for the client `admin`.
+    /// `WXKEEPER_CLIENT_KEY` replaces the `default` client's keys, or adds that client if it does not exist.
+    /// `WXKEEPER_ADMIN_KEY` does the same for the `admin` client.
     static func all(in list: ConfigNode, knownApps: Set<AppID>) -> [Client] {
         let defaultKey = list.variable("WXKEEPER_CLIENT_KEY")
         let adminKey = list.variable("WXKEEPER_ADMIN_KEY")
@@ -28,7 +28,9 @@ extension Client {
         return clients
     }
 
-    /// Reads one client, which has no keys if it comes from the API, because the node generates those.
+    /// Reads one client.
+    ///
+    /// A client from the API has no keys yet, because the node generates them.
     ///
     /// - Parameters:
     ///   - section: The client's settings.
@@ -78,7 +80,7 @@ extension Client {
         return Key(digest: digest, expiry: expiry)
     }
 
-    /// Reads a list of appids, or the word `all`, for which it returns nil.
+    /// Reads a list of appids, or returns nil for `all`.
     private static func apps(_ value: ConfigNode, isKnown: (AppID) -> Bool) -> Set<AppID>? {
         guard value.isList else {
             _ = value.notBlank.text(.appidsOrAll) { $0 == "all" }

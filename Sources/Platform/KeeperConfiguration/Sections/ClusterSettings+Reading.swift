@@ -8,7 +8,8 @@ extension ClusterSettings {
         let url = section.key("redis", or: "WXKEEPER_REDIS")
         let secret = section.key("secret", or: "WXKEEPER_CLUSTER_SECRET")
 
-        // An empty `cluster:` is an error. Running as single nodes instead would overwrite each other's tokens.
+        // An empty `cluster:` is an error. If the nodes fell back to running standalone, they would overwrite each
+        // other's tokens.
         guard section.isPresent || url.isGiven || secret.isGiven else { return nil }
 
         name = section.key("name").name() ?? Self.defaultName

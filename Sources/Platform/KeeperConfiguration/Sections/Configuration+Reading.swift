@@ -1,16 +1,19 @@
 import KeeperCore
 
-/// Reads the configuration section by section, where reading a key from a `ConfigNode` is what marks it as known.
+/// Reads the configuration section by section.
 ///
-/// An invalid value is recorded and read as nil, so that one pass finds every error. The section then continues with a
-/// placeholder, such as an empty secret. That is harmless, because a configuration with errors is never returned.
+/// Reading a key from a `ConfigNode` marks it as known. An invalid value is recorded and read as nil, so that one pass
+/// finds every error. The section then continues with a placeholder, such as an empty secret. That is harmless, because
+/// a configuration with errors is never returned.
 extension Configuration {
-    /// Reads a file and the variables that override it, or only the variables.
+    /// Reads the configuration from an optional file and the environment.
+    ///
+    /// Environment variables override the file.
     ///
     /// - Parameters:
     ///   - file: The path of the YAML file, if there is one.
-    ///   - environment: The variables.
-    /// - Throws: All mistakes at once.
+    ///   - environment: The environment variables.
+    /// - Throws: An error that lists every problem found.
     package init(file: String?, environment: [String: String]) throws(ConfigurationError) {
         try self.init(Reader(file: file, environment: environment))
     }
@@ -60,7 +63,9 @@ extension Configuration {
         return membership
     }
 
-    /// Reads only `node.state`, so other sections may be wrong and no secret file is opened.
+    /// Reads only `node.state`.
+    ///
+    /// Other sections may be invalid, and no secret files are opened.
     package static func stateFolder(file: String?, environment: [String: String]) throws(ConfigurationError) -> String {
         let reader = try Reader(file: file, environment: environment)
         let folder = NodeSettings.state(in: try reader.parse(only: ["node"]).key("node"), isEssential: false)

@@ -33,7 +33,7 @@ extension MirrorKey {
         }
     }
 
-    /// Writes an app's `publish`, or returns nil if it has no mirrors.
+    /// Returns an app's `publish` setting, or nil if it has no mirrors.
     static func settings(of app: App) -> JSONValue? {
         // Each mirror is a key for the token, optionally followed by a key for its expiry.
         var mirrors: [[MirrorKey]] = []
@@ -74,7 +74,7 @@ extension MirrorKey {
     /// Reads one mirror: the name of a preset, or `{ key: …, expires-key: … }`.
     private static func keys(in mirror: ConfigNode, of app: AppID, isWeCom: Bool) -> [MirrorKey] {
         if mirror.isMapping {
-            // Custom keys are allowed only in the file, or an admin could overwrite any key in a shared Redis.
+            // Custom keys are allowed only in the file. Otherwise an admin could overwrite any key in a shared Redis.
             guard mirror.onlyInFile.isGiven else { return [] }
             let token = key(mirror.key("key").required, holding: .token)
             let expiry = key(mirror.key("expires-key"), holding: .end(lessSeconds: 0))

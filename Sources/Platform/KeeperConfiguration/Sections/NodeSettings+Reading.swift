@@ -8,7 +8,9 @@ extension NodeSettings {
     private static let hostName = ProcessInfo.processInfo.hostName
     private static let defaultInboxSize = 256 << 20
 
-    /// Reads `node`, where `cluster` is nil for a single node.
+    /// Reads the `node` section.
+    ///
+    /// `cluster` is nil for a single node.
     init(_ section: ConfigNode, cluster: ClusterSettings?) {
         let listenValue = section.key("listen", or: "WXKEEPER_LISTEN")
         let authorities = section.key("peers-ca").certificateFile()
@@ -71,7 +73,9 @@ extension NodeSettings {
         return url
     }
 
-    /// Reads `node.state`, checking the folder only if it `isEssential`, since a cluster node can serve without it.
+    /// Reads `node.state`.
+    ///
+    /// The folder must be writable only if `isEssential` is true. A cluster node can serve tokens without it.
     static func state(in section: ConfigNode, isEssential: Bool) -> String {
         let value = section.key("state", or: "WXKEEPER_STATE")
         guard let folder = value.read(.writableFolder, value.reader.resolve) else {

@@ -2,7 +2,9 @@ import Basics
 
 /// The parts of `redis://[user:password@]host[:port][/db]` or `redis+sentinel://[user:password@]hosts/MASTER[/db]`.
 struct RedisURL {
-    /// A parse error, which quotes nothing because a stray character can shift the password into any part of the URL.
+    /// A parse error.
+    ///
+    /// It never quotes the URL, because a stray character can shift the password into any component.
     struct ParseError: Error {
         var found: Found
         var allowed: Allowed = .redisURL
@@ -13,9 +15,9 @@ struct RedisURL {
     private static let maxDatabase = 1023
 
     private(set) var isTLS: Bool
-    /// One server or the list of Sentinels, which is never empty.
+    /// A single server, or one or more Sentinels.
     private(set) var hosts: [HostPort]
-    /// The master's name in Sentinel, or nil without Sentinels.
+    /// The master's name in Sentinel, or nil if Sentinel is not used.
     private(set) var master: String?
     private(set) var user: String?
     private(set) var password: Secret?
@@ -51,7 +53,7 @@ struct RedisURL {
             throw ParseError(found: .redisCluster)
         }
 
-        // Valkey's URL schemes are equivalent to those of Redis.
+        // Valkey's URL schemes are aliases for the Redis schemes.
         let redisText = text.hasPrefix("valkey") ? "redis" + text.dropFirst("valkey".count) : text
         guard let url = URLParts(redisText), schemes.contains(url.scheme) else {
             throw ParseError(found: .noRedisScheme)
@@ -85,7 +87,9 @@ struct RedisURL {
         return hosts
     }
 
-    /// Reads `user:password` or `:password`, where a lone colon means no login.
+    /// Reads `user:password` or `:password`.
+    ///
+    /// A lone colon means no credentials.
     private mutating func readLogin(_ login: String) throws(ParseError) {
         // Clients disagree on whether a single word is the user or the password.
         let parts = login.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)

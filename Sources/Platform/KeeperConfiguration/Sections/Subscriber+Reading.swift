@@ -4,7 +4,9 @@ import KeeperCore
 extension Subscriber {
     private static let maxCount = 32
 
-    /// Reads an app's `callback.subscribers`, which inherit the keys of `callback` unless they have their own.
+    /// Reads an app's `callback.subscribers`.
+    ///
+    /// Subscribers inherit their keys from `callback` unless they have their own.
     static func all(in list: ConfigNode, of app: App, inheriting callback: CallbackSettings) -> [Subscriber] {
         var subscribers: [Subscriber] = []
         var replyingKeyPath: String?

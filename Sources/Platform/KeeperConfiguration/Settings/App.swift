@@ -1,7 +1,7 @@
 package import Basics
 package import KeeperCore
 
-/// An Official Account, a Mini Program or a WeCom application, as the configuration describes it.
+/// An Official Account, a Mini Program or a WeCom application, as defined in the configuration.
 package struct App: Equatable, Sendable {
     /// The values of the `kind` setting.
     ///
@@ -21,7 +21,9 @@ package struct App: Equatable, Sendable {
     /// `tokenType` determines the behaviour.
     package var kind: Kind
     package var secret: Secret
-    /// The endpoint that the app's token comes from, which is never `ticket`.
+    /// The endpoint that the app's token comes from.
+    ///
+    /// This is never `ticket`.
     package var tokenType: TokenType
     /// The `corpid` of a WeCom application, or nil for other apps.
     package var corporation: String?
@@ -62,7 +64,7 @@ package struct App: Equatable, Sendable {
     /// `name (appid)`, or the appid alone.
     package var label: String { name == id.rawValue ? name : "\(name) (\(id))" }
 
-    /// What the core needs to know of it.
+    /// The subset of the app's settings that the core needs.
     package var spec: AppSpec {
         var spec = AppSpec(id: id, secret: secret, tokenType: tokenType, tickets: tickets)
         spec.corporation = corporation
@@ -72,10 +74,10 @@ package struct App: Equatable, Sendable {
 }
 
 extension App {
-    /// The app in the keys of the configuration file.
+    /// Returns the app's settings, using the same keys as the configuration file.
     ///
-    /// The admin API shows this without secrets, and nodes compare a keyed hash of it with secrets. Omit a new setting
-    /// while it has its default, or nodes will report a difference during a rolling upgrade.
+    /// The admin API shows this without secrets, and nodes compare a keyed hash of the version that includes them. Omit
+    /// a new setting when it has its default value. Otherwise nodes will report a difference during a rolling upgrade.
     package func settings(withSecrets: Bool) -> JSONValue {
         var settings: [String: JSONValue] = [:]
         settings["appid"] = .text(id.rawValue)

@@ -1,6 +1,6 @@
 package import Basics
 
-/// The settings of an app's callback URL, as entered in WeChat's console.
+/// The settings for an app's callback URL, as entered in WeChat's console.
 package struct CallbackSettings: Equatable, Sendable {
     /// The `Token` that WeChat signs its requests with.
     package var token: Secret

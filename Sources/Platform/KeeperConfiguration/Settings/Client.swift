@@ -3,14 +3,18 @@ package import KeeperCore
 
 /// A program or an operator that has a key, along with its permissions.
 package struct Client: Sendable, Equatable {
-    /// The permissions in `can`, which `docs/keys.md` explains.
+    /// The values of the `can` setting.
+    ///
+    /// See `docs/keys.md` for what each one allows.
     package enum Permission: String, Sendable, CaseIterable {
         case read, refresh, login, call, listen, observe, operate
         /// Implies all other permissions, since an admin could grant them to itself.
         case admin
     }
 
-    /// A client key, of which only the digest is stored.
+    /// A client key.
+    ///
+    /// Only its digest is stored.
     package struct Key: Sendable, Equatable {
         /// SHA-256 of the key's bytes.
         package var digest: [UInt8]
@@ -38,7 +42,9 @@ package struct Client: Sendable, Equatable {
     static let adminID = "admin"
 
     package var id: String
-    /// Usually one key, but more during a rotation, some of which may have expired.
+    /// The client's keys, including expired ones.
+    ///
+    /// There is usually only one, except during a rotation.
     package var keys: [Key]
     /// The apps that the client may use, or nil for all apps.
     package var apps: Set<AppID>?
@@ -49,7 +55,9 @@ package struct Client: Sendable, Equatable {
     package var networks: [Network] = []
     package var limits = Limits()
 
-    /// Creates the client for `WXKEEPER_CLIENT_KEY`, which lacks `call` so that the drop-in paths return real tokens.
+    /// Creates the client for `WXKEEPER_CLIENT_KEY`.
+    ///
+    /// It lacks the `call` permission, so that the drop-in paths return real tokens.
     package init(defaultKey key: Secret) {
         self.init(id: Self.defaultID, key: key, apps: nil, permissions: [.read, .refresh, .login, .observe, .operate])
     }
@@ -84,7 +92,9 @@ package struct Client: Sendable, Equatable {
         return calls.isEmpty || calls.contains { path.utf8.starts(with: $0.utf8) }
     }
 
-    /// Whether the client may connect from this address, where an unknown address is allowed only without `from`.
+    /// Whether the client may connect from this address.
+    ///
+    /// An unknown address is allowed only if `from` is not set.
     package func mayConnect(from address: IPAddress?) -> Bool {
         if networks.isEmpty { return true }
         guard let address else { return false }
@@ -93,10 +103,10 @@ package struct Client: Sendable, Equatable {
 }
 
 extension Client {
-    /// The client in the keys of the configuration file, without `key` and `keys`.
+    /// The client's settings in configuration file format, excluding `key` and `keys`.
     ///
-    /// The admin API shows this, and nodes compare a keyed hash of it. Omit a new setting while it has its default, or
-    /// nodes will report a difference during a rolling upgrade.
+    /// The admin API shows this, and nodes compare a keyed hash of it. Omit a new setting when it has its default
+    /// value. Otherwise nodes will report a difference during a rolling upgrade.
     package var settings: JSONValue {
         let appids = apps?.map(\.rawValue).sorted().map(JSONValue.text)
 

@@ -1,7 +1,7 @@
 package import Basics
 package import RedisClient
 
-/// The `cluster` section, which is the same on all nodes of a cluster.
+/// The `cluster` section, which is the same on every node in a cluster.
 package struct ClusterSettings: Sendable, Equatable {
     static let defaultName = "default"
     static let defaultRedisBudget = 32 << 20
@@ -11,7 +11,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var redis: RedisRoute
     /// The path of the CA file for verifying Redis, or nil for the system's trust store.
     package var redisCA: String?
-    /// The bytes of Redis memory that the event queues and the call log may use in total.
+    /// The total Redis memory available to the event queues and the call log, in bytes.
     package var redisBudget: Int
     /// Authenticates nodes to each other and encrypts the tokens in Redis.
     package var secret: Secret

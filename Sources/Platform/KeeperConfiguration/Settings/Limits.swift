@@ -1,4 +1,6 @@
-/// How many requests per second a client may send to one node, where nil means unlimited.
+/// How many requests per second a client may send to one node.
+///
+/// Nil means unlimited.
 package struct Limits: Sendable, Equatable {
     /// Requests that return a token, a ticket or a signature.
     package var reads: Int?

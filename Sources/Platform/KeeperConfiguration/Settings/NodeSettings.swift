@@ -26,11 +26,11 @@ package struct NodeSettings: Sendable, Equatable {
     package var trustedProxies: [Network]
     /// The networks that a subscriber URL must point to if it is set through the API.
     package var subscriberNetworks: [Network]
-    /// The maximum bytes for queued events and deduplication records.
+    /// The size limit for queued events and deduplication records, in bytes.
     package var inboxSize: Int
     /// The folder for the node's copy of the registry, and for a single node's tokens.
     ///
-    /// It may not exist yet, and no two nodes may share it.
+    /// It may not exist yet, and must not be shared between nodes.
     package var state: String
 
     /// Returns the default `state` folder: systemd's `StateDirectory=`, or else a folder in the XDG state home.

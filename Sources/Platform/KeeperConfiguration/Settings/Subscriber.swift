@@ -48,9 +48,11 @@ package struct Subscriber: Equatable, Sendable {
     ///
     /// An empty list means all.
     package var types: [String] = []
-    /// The token that its pushes are signed with: its own, or else the app's.
+    /// The token used to sign pushes to this subscriber.
+    ///
+    /// It defaults to the app's token.
     package var token: Secret
-    /// The key that its pushes are encrypted with, or nil for plain mode.
+    /// The key used to encrypt pushes to this subscriber, or nil for plain mode.
     package var aesKey: Secret?
     /// Nil if the subscriber follows its app's mode.
     var mode: CallbackSettings.Mode?
@@ -76,7 +78,9 @@ package struct Subscriber: Equatable, Sendable {
 }
 
 extension Subscriber {
-    /// One item of `callback.subscribers`, in which the query of the URL counts as a secret.
+    /// Returns this subscriber's entry in `callback.subscribers`.
+    ///
+    /// The URL's query is treated as a secret.
     func settings(withSecrets: Bool) -> JSONValue {
         var settings: [String: JSONValue] = [:]
         settings["id"] = .text(id.name)

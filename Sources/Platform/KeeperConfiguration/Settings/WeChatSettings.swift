@@ -6,18 +6,22 @@ package import Basics
 package struct WeChatSettings: Sendable, Equatable {
     package var baseURL: HTTPURL
     package var wecomURL: HTTPURL
-    /// The URLs to try in order when `baseURL` fails, where one that works stays in use until it fails too.
+    /// The URLs to try in order when `baseURL` fails.
+    ///
+    /// A fallback stays in use until it fails too.
     package var fallbackURLs: [HTTPURL]
     /// The URL of an HTTP proxy, which may contain a password.
     package var proxy: Secret?
     /// The path of the CA file for verifying WeChat, or nil for the system's trust store.
     package var ca: String?
-    /// How long WeChat may stay silent during a gateway call (`wechat.call-timeout`).
+    /// The inactivity timeout for a gateway call to WeChat (`wechat.call-timeout`).
     ///
     /// The timeout for our own token fetches is `wechat.timeout`, which belongs to the `Schedule`.
     package var gatewayTimeout: Duration
 
-    /// How long a stopping node waits for gateway calls, which lets a call that was just sent get a response or a 504.
+    /// How long a stopping node waits for gateway calls.
+    ///
+    /// This is long enough for a call that was just sent to get a response or a 504.
     package var gatewayDrain: Duration {
         max(gatewayTimeout + .seconds(5), .seconds(30))
     }

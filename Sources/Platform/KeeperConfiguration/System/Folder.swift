@@ -8,7 +8,7 @@ enum Folder {
         return String(path[..<lastSlash])
     }
 
-    /// Whether this user can write in a folder, after creating it and its parents if necessary.
+    /// Whether this user can write to the folder, or could create it if it does not exist.
     static func isWritable(_ path: String) -> Bool {
         // The slash makes the call fail for a file, and turns the empty path into the root.
         // SAFETY: Swift passes the path as a C string that lives for the call.

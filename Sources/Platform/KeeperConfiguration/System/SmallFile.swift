@@ -3,7 +3,9 @@ import Glibc
 
 /// The contents of a file of bounded size.
 package struct SmallFile {
-    /// Leaves out the path, which may be a secret that was written in the wrong place.
+    /// An error reading a file.
+    ///
+    /// It omits the path, in case the operator entered a secret there by mistake.
     package struct Failure: Error, CustomStringConvertible {
         /// The system's error text, such as "Permission denied".
         package let description: String
@@ -26,7 +28,7 @@ package struct SmallFile {
 
     /// Reads a file or a pipe, and throws if it has more than `limit` bytes.
     package init(path: String, limit: Int = 4096) throws(Failure) {
-        // Without O_NONBLOCK, opening a named pipe would wait for a writer for ever.
+        // Without O_NONBLOCK, opening a named pipe would block until it has a writer.
         // SAFETY: Swift passes the path as a C string that lives for the call.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw Failure(code: errno) }

@@ -1,7 +1,7 @@
 import Basics
 
 extension YAML {
-    /// The text of a file with this mapping, which has a blank line between its sections.
+    /// This mapping serialized as YAML, with a blank line between sections.
     var fileText: String {
         let sections = (entries ?? []).map { Self.lines(of: $0).joined(separator: "\n") }
         return sections.joined(separator: "\n\n")
@@ -9,7 +9,7 @@ extension YAML {
 
     /// The value of a key in this mapping.
     ///
-    /// Setting a key replaces its value or appends it, and turns anything else into a mapping.
+    /// The setter updates or appends the key. If this value is not a mapping, it is replaced with one.
     subscript(key: String) -> YAML? {
         get { entries?.first { $0.key == key }?.value }
         set {
@@ -47,7 +47,9 @@ extension YAML {
         lines.enumerated().map { index, line in (index == 0 ? first : "  ") + line }
     }
 
-    /// Quotes everything but simple names; a JSON string is also a YAML string.
+    /// Quotes everything but simple names.
+    ///
+    /// JSON quoting is also valid in YAML.
     private static func scalar(_ text: String) -> String {
         let isPlain = text.isName(punctuation: "._-/") && !text.hasPrefix("-") && text.lowercased() != "null"
         return isPlain ? text : JSON.quoted(text)

@@ -14,7 +14,9 @@ struct YAML {
     }
 
     var content: Content
-    /// The 1-based line number, which for a mapping value is the line of its key.
+    /// The 1-based line number.
+    ///
+    /// For a value in a mapping, this is the line of its key.
     var line: Int?
 
     var isNull: Bool {

@@ -8,10 +8,11 @@ import NIOPosix
 import Synchronization
 import Threads
 
-/// An SQLite file in a node's state folder, which must never interfere with the node's tokens.
+/// An SQLite file in a node's state folder.
 ///
-/// The file is opened on demand, and reopened after any error. A corrupt file is renamed and replaced with an empty
-/// one. Additions are rejected while the disk is nearly full, and calls time out after three seconds if the disk hangs.
+/// Database failures must never affect the node's tokens. The file is opened on demand, and reopened after any error. A
+/// corrupt file is renamed and replaced with an empty one. Additions are rejected while the disk is nearly full, and
+/// calls time out after three seconds if the disk hangs.
 package final class NodeDatabase: Sendable {
     package enum Write: Sendable {
         /// A power failure may undo the write, but cannot corrupt the file.
@@ -22,9 +23,9 @@ package final class NodeDatabase: Sendable {
         case removal
     }
 
-    /// Copies what it can read from a file that was set aside into the file that replaces it.
+    /// Copies any readable rows from a damaged database into its replacement.
     ///
-    /// It runs in a transaction, which keeps the rows copied so far if it throws.
+    /// It runs in a transaction. If it throws, the rows copied so far are still committed.
     package typealias Salvage = @Sendable (_ old: Database, _ new: Database) throws -> Void
 
     private static let timeout = Duration.seconds(3)
@@ -32,7 +33,7 @@ package final class NodeDatabase: Sendable {
     package static let minFreeBytes = 128 << 20
     /// Without this limit, commands would pile up while the disk hangs.
     private static let maxWaitingCommands = 2000
-    /// Without `auto_vacuum`, a file that has once filled the disk would never give the space back.
+    /// Without `auto_vacuum`, the file would never shrink after filling the disk.
     private static let settings = """
         PRAGMA auto_vacuum = FULL;
         PRAGMA journal_mode = WAL;
@@ -64,8 +65,8 @@ package final class NodeDatabase: Sendable {
     private let waitingCount = Atomic(0)
 
     /// - Parameters:
-    ///   - migrations: The SQL for each version of the schema, which runs once per file. Only ever append.
-    ///   - salvage: For data that must not be lost. With it, a file that is deleted or replaced while it is open is
+    ///   - migrations: The SQL for each version of the schema. Each runs once per file, so only append to this list.
+    ///   - salvage: Recovers data that must not be lost. If set, a file that is deleted or replaced while it is open is
     ///     also restored before the next write.
     package init(
         name: String,
@@ -153,7 +154,7 @@ package final class NodeDatabase: Sendable {
         case .closed:
             throw StoreError.closed
         case .unopened, .setAside:
-            // SQLite would take a truncated file for a new one.
+            // SQLite would mistake a truncated file for a new one.
             if Self.status(of: path)?.st_size == 0 {
                 setAside()
             }
@@ -182,9 +183,9 @@ package final class NodeDatabase: Sendable {
         return connection
     }
 
-    /// SQLite would make the file world-readable.
+    /// Creates the file with mode 0600, because SQLite would make it world-readable.
     ///
-    /// Its auxiliary files inherit the mode of this one.
+    /// SQLite's auxiliary files inherit this mode.
     private func createEmptyFile(at path: String) throws(StoreError) {
         try requireFreeSpace()
         // SAFETY: C reads the path only during the call.
@@ -206,7 +207,7 @@ package final class NodeDatabase: Sendable {
 
     private var damagedPath: String { path + ".damaged" }
 
-    /// Identifies the files that currently have the names of the database and its log.
+    /// Identifies the files currently at the database and WAL paths.
     private var fileIDs: [FileID?] {
         [path, path + "-wal"].map { Self.status(of: $0).map { FileID(device: $0.st_dev, inode: $0.st_ino) } }
     }

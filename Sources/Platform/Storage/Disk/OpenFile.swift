@@ -2,7 +2,7 @@ package import FoundationEssentials
 import Glibc
 package import KeeperCore
 
-/// A file descriptor, for what `FileManager` cannot do: locks, and writes that survive a power failure.
+/// A file descriptor wrapper for locking and durable writes, which `FileManager` does not support.
 ///
 /// All methods block. New files are readable only by the current user.
 package struct OpenFile: ~Copyable {
@@ -40,7 +40,7 @@ package struct OpenFile: ~Copyable {
         return file
     }
 
-    /// Keeps the file open, and so its lock held, until the process exits.
+    /// Keeps the file open and locked until the process exits.
     consuming func keepOpenUntilExit() {
         discard self
     }

@@ -1,12 +1,12 @@
 package import KeeperCore
 
-/// The folder `node.state`.
+/// The `node.state` folder.
 ///
 /// Its files have fixed names, so only one process may use it at a time.
 package enum StateFolder {
     private static let lockName = "state.lock"
 
-    /// Creates the folder of a cluster node, and locks it until the process exits.
+    /// Creates a cluster node's folder and locks it until the process exits.
     ///
     /// A cluster node can serve tokens without its folder, so a folder that is not writable is not an error here. The
     /// features that write to it report that themselves. A single node's folder is locked by its `FileStore`.

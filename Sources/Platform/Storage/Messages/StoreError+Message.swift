@@ -78,7 +78,7 @@ extension ConnectionFailure {
             Message(
                 code: "unknown-master",
                 severity: .info,
-                summary: Localized(en: "there is no master named \(name)", zh: "没有名为 \(name) 的主库"),
+                summary: Localized(en: "unknown master \(name)", zh: "没有名为 \(name) 的主库"),
                 advice: Localized(en: "correct the name in cluster.redis", zh: "请修改 cluster.redis 中的主库名称")
             )
         case .systemError(let error):
@@ -173,7 +173,9 @@ extension Message {
 }
 
 extension StoreError {
-    /// The error as it affects an optional feature, whose limits are stricter than those for tokens.
+    /// Returns the message for an error in an optional feature.
+    ///
+    /// Features have stricter storage limits than tokens do.
     package func message(for feature: Localized) -> Message {
         let summary: Localized
         let advice: Localized

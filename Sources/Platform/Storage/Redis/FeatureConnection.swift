@@ -1,7 +1,7 @@
 package import KeeperCore
 package import RedisClient
 
-/// A separate Redis connection for an optional feature, so that its slow scripts do not delay the lease's replies.
+/// A separate Redis connection for an optional feature, so that its slow scripts do not delay lease renewals.
 ///
 /// It connects on demand, and follows the same server as the session that made it.
 package struct FeatureConnection: Sendable {
@@ -24,7 +24,7 @@ package struct FeatureConnection: Sendable {
         }
     }
 
-    /// Removes keys if it can, with `DEL` where `UNLINK` is denied.
+    /// Removes keys on a best-effort basis, falling back to `DEL` if `UNLINK` fails.
     package func remove(keys: [String]) async {
         for command in ["UNLINK", "DEL"] {
             let reply = try? await link.connection().send([command] + keys)

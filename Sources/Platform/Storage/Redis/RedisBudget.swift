@@ -4,12 +4,12 @@ import Synchronization
 ///
 /// The limits apply to the whole cluster. Each feature counts its own bytes, including Redis's overhead.
 package struct RedisBudget: Sendable, Equatable {
-    /// The default of `cluster.redis-budget`.
+    /// The default value of `cluster.redis-budget`.
     package static let defaultBytes = 32 << 20
 
-    /// For the queues and receipts of callbacks.
+    /// The limit for callback queues and receipts.
     package var eventBytes: Int
-    /// For the call log, the usage and the key uses.
+    /// The limit for the call log, usage statistics and key usage records.
     package var callLogBytes: Int
     /// Whether Redis has rejected a write from this node for lack of memory in the last ten minutes.
     ///
@@ -39,14 +39,14 @@ package struct RedisBudgetPolicy {
     }
 
     private static let suspension = Duration.seconds(600)
-    /// An `OOM` error does not say how much would have fitted, so assume what even the smallest Redis can hold.
+    /// An `OOM` error does not say how much memory is available, so resume with an amount that any Redis can hold.
     private static let bytesAfterSuspension = 1 << 20
-    /// With less, pull subscribers would get no events.
+    /// Below this limit, pull subscribers would get no events.
     private static let minReducedBytes = 256 << 10
 
     private let configuredBytes: Int
     private var maxMemory: Int?
-    /// A lower limit that keeps us from filling Redis again after a suspension, or nil once there is evidently room.
+    /// A lower limit that keeps us from filling Redis again after a suspension, or nil once memory is available.
     private var reducedBytes: Int?
     private var suspendedUntil: ContinuousClock.Instant?
 
@@ -88,7 +88,7 @@ package struct RedisBudgetPolicy {
 
 /// A thread-safe holder for the `RedisBudgetPolicy` that all of a node's connections share.
 package final class CurrentRedisBudget: Sendable {
-    /// The budget according to the setting alone.
+    /// The configured budget, before any reductions.
     package let initialValue: RedisBudget
     private let policy: Mutex<RedisBudgetPolicy>
 
@@ -97,9 +97,10 @@ package final class CurrentRedisBudget: Sendable {
         policy = Mutex(RedisBudgetPolicy(configuredBytes: configuredBytes))
     }
 
-    /// The limits right now, which are cheap enough to read before every write.
+    /// The current limits.
     ///
-    /// An `OOM` error on any of the session's connections suspends them at once.
+    /// This is cheap enough to read before every write. An `OOM` error on any of the session's connections suspends
+    /// them at once.
     package var value: RedisBudget { policy.withLock { $0.budget(at: .now) } }
 
     func recordOutOfMemory() {

@@ -2,14 +2,14 @@ package import RedisClient
 
 /// A node's link to the cluster's Redis, from which every module gets its connections.
 ///
-/// All of them follow the same master through failovers, and share one `RedisBudget`.
+/// All connections follow the same master through failovers, and share one `RedisBudget`.
 package final class RedisSession: Sendable {
     /// The prefix of all the cluster's keys.
     package let keyPrefix: String
     package let master: RedisMaster
     package let budget: CurrentRedisBudget
 
-    /// Makes a session that connects with its first command.
+    /// Creates a session that connects on first use.
     ///
     /// - Parameter budgetBytes: The upper limit of its `budget`.
     package init(
@@ -25,7 +25,9 @@ package final class RedisSession: Sendable {
         self.budget = budget
     }
 
-    /// Returns a new connection, which its user has to close.
+    /// Returns a new connection.
+    ///
+    /// The caller must close it.
     package func makeFeatureConnection() -> FeatureConnection {
         FeatureConnection(link: master.makeSideLink())
     }

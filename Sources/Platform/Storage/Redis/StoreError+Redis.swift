@@ -4,7 +4,7 @@ package import KeeperCore
 package import RedisClient
 
 extension StoreError {
-    /// Converts an error of the Redis client, dropping any text that came from Redis.
+    /// Converts a Redis client error, dropping any text that came from Redis.
     ///
     /// - Parameter script: The script that may have failed, so that the error can name the command that was denied.
     package init(_ error: RedisError, script: LuaScript?) {

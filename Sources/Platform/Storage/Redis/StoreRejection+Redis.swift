@@ -73,7 +73,7 @@ extension StoreRejection {
         return .unknownError
     }
 
-    /// Whether it would help an operator to know which command has failed.
+    /// Whether it would help an operator to know which command failed.
     private static func isCommandSpecific(_ error: String, reason: RedisReason) -> Bool {
         switch reason {
         case .commandUnavailable, .unknownError:

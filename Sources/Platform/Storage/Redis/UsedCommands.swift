@@ -1,6 +1,7 @@
-/// The Redis commands that wxkeeper uses, for telling an operator which one was rejected.
+/// The Redis commands that wxkeeper uses.
 ///
-/// A name always comes from these tables and never from the error, so untrusted text cannot get into a message.
+/// Error messages use this to name the command that was rejected. A name always comes from these tables and never from
+/// the error, so untrusted text cannot get into a message.
 struct UsedCommands: Sendable {
     private static let sentDirectly: Set = [
         "AUTH", "EVAL", "EVALSHA", "INFO", "PING", "SELECT", "SENTINEL", "SET", "SUBSCRIBE", "WAIT",

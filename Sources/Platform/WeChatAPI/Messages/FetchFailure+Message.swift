@@ -67,7 +67,7 @@ extension FetchFailure {
                     en: "the write to storage timed out, so WeChat was not called",
                     zh: "写入存储超时，本次没有请求微信"
                 ),
-                advice: Localized(en: "run wxkeeper check --live", zh: "请运行 wxkeeper check --live")
+                advice: Localized(en: "run `wxkeeper check --live`", zh: "请运行 `wxkeeper check --live`")
             )
         case .notReplicated:
             StoreRejection.redis(.notReplicated).message
@@ -81,10 +81,10 @@ extension FetchFailure {
                 ),
                 advice: Localized(
                     en: """
-                        restore Redis, or switch the app to api: stable and reload every node (systemctl reload \
-                        wxkeeper)
+                        restore Redis, or switch the app to api: stable and reload every node (`systemctl reload \
+                        wxkeeper`)
                         """,
-                    zh: "请恢复 Redis，或把该应用改为 api: stable 并重新加载所有节点（systemctl reload wxkeeper）"
+                    zh: "请恢复 Redis，或把该应用改为 api: stable 并重新加载所有节点（`systemctl reload wxkeeper`）"
                 )
             )
         case .otherAccount:
@@ -96,8 +96,8 @@ extension FetchFailure {
                     zh: "现有凭证是用另一组 corpid、secret 或 base-url 获取的"
                 ),
                 advice: Localized(
-                    en: "give the app the same settings on every node, then reload (systemctl reload wxkeeper)",
-                    zh: "请统一各节点上该应用的配置，然后重新加载（systemctl reload wxkeeper）"
+                    en: "give the app the same settings on every node, then reload (`systemctl reload wxkeeper`)",
+                    zh: "请统一各节点上该应用的配置，然后重新加载（`systemctl reload wxkeeper`）"
                 )
             )
         case .appRemoved:

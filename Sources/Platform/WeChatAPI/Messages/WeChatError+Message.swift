@@ -47,12 +47,12 @@ extension WeChatError {
                     en: """
                         reset the quota, and look for programs that fetch tokens directly from WeChat. To reset it, \
                         POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (at most ten times a month). \
-                        Then click "Retry now" in the console (or run wxkeeper refresh \(appid) with an operator's key)
+                        Then click "Retry now" in the console (or run `wxkeeper refresh \(appid)` with an operator key)
                         """,
                     zh: """
                         请重置调用次数，并排查是否有其他程序直接向微信获取 token。\
                         用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），\
-                        然后在控制台点击“立即重试”（或带上运维密钥执行 wxkeeper refresh \(appid)）
+                        然后在控制台点击“立即重试”（或带上运维密钥执行 `wxkeeper refresh \(appid)`）
                         """
                 )
             )
@@ -75,13 +75,13 @@ extension WeChatError {
                         add each node's public IP address to the allow-list. Look for "IP 白名单" at \
                         developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 \
                         → 开发设置 (Mini Program). If the app has no token, click "Retry now" in the console (or run \
-                        wxkeeper refresh \(appid) with an operator's key)
+                        `wxkeeper refresh \(appid)` with an operator key)
                         """,
                     zh: """
                         请把每个节点的出口 IP 都加入白名单。\
                         公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，\
                         小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。\
-                        添加后如果仍没有 token，请在控制台点击“立即重试”（或带上运维密钥执行 wxkeeper refresh \(appid)）
+                        添加后如果仍没有 token，请在控制台点击“立即重试”（或带上运维密钥执行 `wxkeeper refresh \(appid)`）
                         """
                 )
             )
@@ -157,11 +157,11 @@ extension WeChatError {
                 advice: Localized(
                     en: """
                         read the notices in WeChat's console. Once the account is restored, click "Retry now" in the \
-                        wxkeeper console (or run wxkeeper refresh \(appid) with an operator's key)
+                        wxkeeper console (or run `wxkeeper refresh \(appid)` with an operator key)
                         """,
                     zh: """
                         请登录微信后台查看通知，恢复后在控制台点击“立即重试”\
-                        （或带上运维密钥执行 wxkeeper refresh \(appid)）
+                        （或带上运维密钥执行 `wxkeeper refresh \(appid)`）
                         """
                 )
             )
@@ -175,13 +175,13 @@ extension WeChatError {
                 ),
                 advice: Localized(
                     en: """
-                        update the AppSecret on every node, then run systemctl reload wxkeeper (or wxkeeper reload \
-                        --config FILE). The app's secret setting in wxkeeper.yaml shows where it is stored. If it \
+                        update the AppSecret on every node, then run `systemctl reload wxkeeper` (or `wxkeeper reload \
+                        --config FILE`). The app's secret setting in wxkeeper.yaml shows where it is stored. If it \
                         comes from the environment, restart instead
                         """,
                     zh: """
-                        请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper\
-                        （或 wxkeeper reload --config 配置文件）。\
+                        请在每个节点上更新 AppSecret，然后执行 `systemctl reload wxkeeper`\
+                        （或 `wxkeeper reload --config 配置文件`）。\
                         AppSecret 的存放位置见 wxkeeper.yaml 中该应用的 secret 配置项；如果用的是环境变量，修改后需重启
                         """
                 )
@@ -193,11 +193,11 @@ extension WeChatError {
                 summary: Localized(en: "WeChat does not recognize this appid or corpid", zh: "appid 或 corpid 不存在"),
                 advice: Localized(
                     en: """
-                        copy it again from WeChat's console and reload (systemctl reload wxkeeper). If it comes from \
+                        copy it again from WeChat's console and reload (`systemctl reload wxkeeper`). If it comes from \
                         the environment, restart instead
                         """,
                     zh: """
-                        请从微信后台重新复制，然后重新加载（systemctl reload wxkeeper）；如果来自环境变量，修改后需重启
+                        请从微信后台重新复制，然后重新加载（`systemctl reload wxkeeper`）；如果来自环境变量，修改后需重启
                         """
                 )
             )
