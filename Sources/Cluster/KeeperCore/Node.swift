@@ -112,13 +112,13 @@ package struct Node: Sendable {
         case .hinted:
             nextTick = context.now
         case .replied(let command, let result):
-            replied(to: command, result)
+            handleReply(to: command, result)
         case .called(let id, let outcome):
-            called(id, interpret(outcome, of: id))
+            handleCallOutcome(id, interpret(outcome, of: id))
         case .probed(let id, let outcome):
-            probed(id, interpret(outcome))
+            handleProbeOutcome(id, interpret(outcome))
         case .forwarded(let forward, let response):
-            forwarded(forward, response)
+            handleResponse(to: forward, response)
         case .refreshRequested(let waiter, let request, let isForwarded):
             credentials.ask(waiter, request, isForwarded: isForwarded, &context)
         case .configured(let apps, let changed):
@@ -234,31 +234,31 @@ package struct Node: Sendable {
         return .inconclusive(failure.naming(state.me.name))
     }
 
-    private mutating func called(_ id: CredentialID, _ outcome: CallOutcome) {
-        noteContact(outcome.contact, for: id)
+    private mutating func handleCallOutcome(_ id: CredentialID, _ outcome: CallOutcome) {
+        recordContact(outcome.contact, for: id)
         // Resign before responding to the callers, so that their requests go to the new leader instead of failing.
         if case .rejected(let rejection) = outcome, rejection.reaction == .stop, !id.isTicket {
             handOverIfSecretsDiffer(for: id.app)
         }
-        credentials.update(id, &context) { keeper, context in keeper.called(outcome, &context) }
+        credentials.update(id, &context) { keeper, context in keeper.handleCallOutcome(outcome, &context) }
     }
 
-    private mutating func probed(_ id: CredentialID, _ outcome: ProbeOutcome) {
-        let isHarmlessRejection = outcome.contact == .addressRejected && credentials[id]?.dependsOnProbe != true
-        if !isHarmlessRejection {
-            noteContact(outcome.contact, for: id)
+    private mutating func handleProbeOutcome(_ id: CredentialID, _ outcome: ProbeOutcome) {
+        let isIgnorableRejection = outcome.contact == .addressRejected && credentials[id]?.dependsOnProbe != true
+        if !isIgnorableRejection {
+            recordContact(outcome.contact, for: id)
         }
-        credentials.update(id, &context) { keeper, context in keeper.probed(outcome, &context) }
+        credentials.update(id, &context) { keeper, context in keeper.handleProbeOutcome(outcome, &context) }
     }
 
     // MARK: Resigning
 
     /// Resigns if this node cannot call WeChat and another node might be able to.
-    private mutating func noteContact(_ contact: Contact, for id: CredentialID) {
+    private mutating func recordContact(_ contact: Contact, for id: CredentialID) {
         // Allow-lists are per app. Stop moving the lease once every node has tried.
         if contact == .addressRejected, credentials[id]?.isAddressRejectionKnown == true { return }
 
-        let isIneligible = lease.noteContact(contact, at: context.now)
+        let isIneligible = lease.recordContact(contact, at: context.now)
         if isIneligible, context.situation.isLeader, context.peers.contains(where: \.reachesWeChat) {
             resign(.cannotReachWeChat)
         }
@@ -290,15 +290,15 @@ package struct Node: Sendable {
 
     // MARK: Asking the last leader
 
-    private mutating func forwarded(_ forward: Forward, _ response: RefreshResponse?) {
+    private mutating func handleResponse(to forward: Forward, _ response: RefreshResponse?) {
         guard let policy = credentials[forward.request.credentialID]?.policy else { return }
-        credentials.forwarded(forward, response, &context)
+        credentials.handleResponse(to: forward, response, &context)
 
         // Any node can respond to a lookup, and a follower to some reports of a classic token. Such a response does not
         // show that the node is fetching.
-        let showsWhoFetches = forward.request.reason != .lookup && !policy.fetchRotates
+        let provesSenderIsFetching = forward.request.reason != .lookup && !policy.fetchRotates
         let isFromLeader = forward.node.incarnation == context.lastLeader?.incarnation
-        if showsWhoFetches, isFromLeader, response?.isFinal == true {
+        if provesSenderIsFetching, isFromLeader, response?.isFinal == true {
             context.unansweredSince = nil
             updateSituation()
         }
@@ -348,7 +348,7 @@ package struct Node: Sendable {
 
     // MARK: The store's replies
 
-    private mutating func replied(to command: StoreCommand, _ result: Result<StoreReply, StoreError>) {
+    private mutating func handleReply(to command: StoreCommand, _ result: Result<StoreReply, StoreError>) {
         let isFromNewServer = observeServer(in: result)
 
         switch command {
@@ -384,7 +384,7 @@ package struct Node: Sendable {
         // Read the record again, because the keeper has ignored the ticks that raced with its write.
         markUnread(id)
         let reply = try? result.get()
-        credentials.update(id, &context) { keeper, context in keeper.replied(to: command, reply, &context) }
+        credentials.update(id, &context) { keeper, context in keeper.handleReply(to: command, reply, &context) }
     }
 
     private mutating func tickEnded(_ tick: Tick, _ result: Result<StoreReply, StoreError>, isFromNewServer: Bool) {
@@ -459,8 +459,8 @@ package struct Node: Sendable {
             nextTick = context.now
         }
         // Tick exactly when the lease can be taken, to shorten the takeover.
-        if lastSentAt < lease.takeableAt {
-            nextTick = min(nextTick, lease.takeableAt)
+        if lastSentAt < lease.acquirableAt {
+            nextTick = min(nextTick, lease.acquirableAt)
         }
     }
 
@@ -473,8 +473,8 @@ package struct Node: Sendable {
 
         // Our previous tick wrote the entry with our name, so any other process shown there has ticked since.
         let hasTickedBefore = reads.cursor != nil
-        if hasTickedBefore, !state.isDraining, let other = reply.members.last(where: hasOurName) {
-            let until = context.now + Schedule.duplicateNameMemory
+        if hasTickedBefore, !state.isDraining, let other = reply.members.last(where: hasDuplicateName) {
+            let until = context.now + Schedule.duplicateNameRetention
             state.duplicateName = NodeState.DuplicateName(address: other.member.address, until: until)
         }
         if let holder = reply.holder, holder.appsDigest != state.me.appsDigest {
@@ -483,7 +483,7 @@ package struct Node: Sendable {
     }
 
     /// Whether the entry belongs to another live process with this node's name.
-    private func hasOurName(_ seen: SeenMember) -> Bool {
+    private func hasDuplicateName(_ seen: SeenMember) -> Bool {
         seen.member.name == state.me.name && seen.member.incarnation != state.me.incarnation && !seen.isMissing
     }
 
@@ -496,7 +496,7 @@ package struct Node: Sendable {
             credentials.read(RecordReading(record: record, storeTime: reply.time, sentAt: sentAt), of: id, &context)
         }
         if hasForeignData {
-            state.foreignDataUntil = context.now + Schedule.alarmMemory
+            state.foreignDataUntil = context.now + Schedule.alarmRetention
         }
     }
 

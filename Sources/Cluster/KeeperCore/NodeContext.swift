@@ -46,7 +46,7 @@ struct NodeContext {
     var nextWatch: Instant { schedule.watch == .zero ? .never : now + max(schedule.watch, checkRound) }
 
     /// Like `nextWatch`, but for the more frequent checks of an isolated node.
-    var nextCloseWatch: Instant { now + max(schedule.closeWatch, checkRound) }
+    var nextFastCheck: Instant { now + max(schedule.fastCheckInterval, checkRound) }
 
     func storeTime(at moment: Instant) -> Instant? { knowsStoreOffset ? moment + storeOffset : nil }
 

@@ -106,7 +106,7 @@ package struct Schedule: Equatable, Sendable {
     /// During a store outage, a node fetches by itself once the last leader has not responded for this long.
     package static let responseWait = Duration.seconds(3)
     /// The pause between requests to the last leader is at most the credential's remaining lifetime divided by this.
-    static let requestsInTimeLeft = 4
+    static let pollsPerRemainingLifetime = 4
     /// How often a node that stands in and cannot reach WeChat asks a peer.
     ///
     /// The pause is short because a WeCom token may be about to expire.
@@ -201,7 +201,7 @@ package struct Schedule: Equatable, Sendable {
     // MARK: Checking and repairing
 
     /// How long WeChat's verdict on a reported token is reused for further reports.
-    static let verdictTTL = Duration.seconds(2)
+    static let probeResultTTL = Duration.seconds(2)
     /// After this many probes in a row without a verdict, a token that has no other check counts as unwatched.
     static let failedProbesBeforeAlarm = 2
     /// The average time between routine checks of different apps.
@@ -211,17 +211,17 @@ package struct Schedule: Equatable, Sendable {
     /// The daily limit on an app's unplanned rotations.
     ///
     /// WeChat allows a new account 2000 calls.
-    static let maxDailyRepairsOfDead = 1000
+    static let maxDailyDeadTokenRepairs = 1000
     /// The lower daily limit for tokens in doubt.
     ///
     /// The doubt mark can be forged, so it must not use up the quota that is needed to replace dead tokens.
-    static let maxDailyRepairsInDoubt = 200
+    static let maxDailyInDoubtRepairs = 200
 
     /// The minimum time between two unplanned rotations of an app, and between two forced ones (60 s).
     package var repairSpacing: Duration { min(overlap.scaled(by: 0.2), .seconds(60)) }
 
     /// The minimum time between checks after takeovers, and the period of an isolated node's checks (10 s).
-    var closeWatch: Duration { max(overlap.scaled(by: 1.0 / 30), .seconds(1)) }
+    var fastCheckInterval: Duration { max(overlap.scaled(by: 1.0 / 30), .seconds(1)) }
 
     /// How long a token is guaranteed to work after a call that may have replaced it (270 s).
     var usableOverlap: Duration { overlap.scaled(by: 0.9) }
@@ -231,11 +231,11 @@ package struct Schedule: Equatable, Sendable {
     /// A node whose loop has not run for this long is stuck.
     package static let stuckAfter = Duration.seconds(10)
     /// How long a passing observation, such as foreign data in the store, stays an alarm.
-    static let alarmMemory = Duration.seconds(60)
+    static let alarmRetention = Duration.seconds(60)
     /// The same for a token that died early.
-    static let earlyDeathMemory = Duration.seconds(600)
+    static let earlyDeathRetention = Duration.seconds(600)
     /// The same for another process with this node's name.
-    static let duplicateNameMemory = Duration.seconds(5)
+    static let duplicateNameRetention = Duration.seconds(5)
     /// How long a write that the store rejected keeps counting as a store error.
-    static let writeRejectionMemory = Duration.seconds(5)
+    static let writeRejectionRetention = Duration.seconds(5)
 }

@@ -11,8 +11,8 @@ extension Keyring {
     }
 
     /// Hashes part of the configuration so that other nodes can compare it, ignoring the order of the facts.
-    func inventoryHash(of facts: [String]) -> Fingerprint {
-        fingerprint(ofText: facts.sorted().joined(separator: "\n"))
+    func inventoryHash(of values: [String]) -> Fingerprint {
+        fingerprint(ofText: values.sorted().joined(separator: "\n"))
     }
 
     private func fingerprint(ofText text: String) -> Fingerprint {

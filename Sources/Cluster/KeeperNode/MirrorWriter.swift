@@ -121,7 +121,7 @@ final class MirrorWriter: Sendable {
     /// What an app's keys should hold, or nil to leave them unchanged.
     private func mirror(of app: AppID) -> TokenMirror? {
         guard let keys = directory[app]?.mirrors else { return nil }
-        if table.hasTokenOfAnotherAccount(app) {
+        if table.hasTokenForDifferentAccount(app) {
             return TokenMirror(token: nil, timeLeft: .zero, keys: keys)
         }
         // If we have no token, the keys may still hold a good one from the server that we are replacing.

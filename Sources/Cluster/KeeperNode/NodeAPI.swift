@@ -30,7 +30,7 @@ package protocol NodeAPI: Sendable {
     /// Raises an alarm because WeChat rejected this node's IP address in a gateway call.
     ///
     /// Pass nil to clear the alarm.
-    func noteAddressRejection(_ failure: FetchFailure?, app: AppID)
+    func recordAddressRejection(_ failure: FetchFailure?, app: AppID)
 
     /// Whether the process is shutting down.
     var isDraining: Bool { get }
@@ -97,7 +97,7 @@ package protocol NodeAPI: Sendable {
     func sendTestAlarm() async -> Webhook.Delivery?
 
     /// Records in the history that a client is about to force a refresh.
-    func noteForcedRefresh(of app: AppID, by client: String)
+    func recordForcedRefresh(of app: AppID, by client: String)
 
     // MARK: Changing apps and clients
 

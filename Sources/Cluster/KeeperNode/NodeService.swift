@@ -35,7 +35,7 @@ package final class NodeService: Sendable {
     private let clock = NodeClock()
     private let inbox = LoopInbox()
     private let alarms: NodeAlarms
-    private let facts: ProcessDetails
+    private let processDetails: ProcessDetails
     private let peers: PeerClient
     private let table: ReadTable
     private let reporter: Reporter
@@ -59,7 +59,7 @@ package final class NodeService: Sendable {
         self.registrar = registrar
         name = configuration.node.id
         schedule = configuration.schedule
-        facts = ProcessDetails(version: version)
+        processDetails = ProcessDetails(version: version)
 
         let node = Self.makeNode(configuration, fingerprints: fingerprints)
         let isSingleNode = configuration.cluster == nil
@@ -106,7 +106,7 @@ package final class NodeService: Sendable {
             fingerprints: fingerprints,
             inventories: inventories,
             alarms: alarms,
-            facts: facts,
+            processDetails: processDetails,
             schedule: schedule,
             clock: clock,
             forwardLogger: ThrottledLogger(logger)
@@ -181,7 +181,7 @@ package final class NodeService: Sendable {
     package func reload(_ configuration: Configuration) async {
         await registrar.reload(configuration)
         inventories.configure(configuration)
-        facts.noteReload()
+        processDetails.recordReload()
     }
 
     // MARK: Details
@@ -217,9 +217,9 @@ package final class NodeService: Sendable {
     }
 
     private func apply(_ update: Registrar.Update) async {
-        let concernsOnlyClients = update.changedApps?.isEmpty == true
+        let affectsOnlyClients = update.changedApps?.isEmpty == true
         let apps = update.directory.configuration.apps.map(\.spec)
-        let event: Event = concernsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
+        let event: Event = affectsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
         await inbox.send(event, with: update.directory)
     }
 
@@ -259,7 +259,7 @@ extension NodeService: NodeAPI {
     package var me: Member {
         var me = table.node.me
         me.inventoryDigest = inventories.digest
-        facts.fillIn(&me)
+        processDetails.fillIn(&me)
         return me
     }
 
@@ -286,7 +286,7 @@ extension NodeService: NodeAPI {
         return response ?? .noLeader
     }
 
-    package func noteAddressRejection(_ failure: FetchFailure?, app: AppID) {
+    package func recordAddressRejection(_ failure: FetchFailure?, app: AppID) {
         alarms.setAddressRejection(failure?.naming(name), of: app)
     }
 
@@ -296,7 +296,7 @@ extension NodeService: NodeAPI {
 
     package func stepDown(for client: String) async -> StepDownOutcome {
         let start = clock.now
-        if let rejection = table.node.rejectionToStepDown(at: start) { return rejection }
+        if let rejection = table.node.stepDownRejection(at: start) { return rejection }
 
         let entry = HistoryEntry(.requestedStepDown(client: client), client: client)
         inbox.post(.operatorRequest(entry))
@@ -322,7 +322,7 @@ extension NodeService: NodeAPI {
         await alarmMonitor.sendTest()
     }
 
-    package func noteForcedRefresh(of app: AppID, by client: String) {
+    package func recordForcedRefresh(of app: AppID, by client: String) {
         let entry = HistoryEntry(.forcedRefresh(client: client), client: client, app: CredentialID(app))
         inbox.post(.operatorRequest(entry))
     }

@@ -12,7 +12,7 @@ final class ProcessDetails: Sendable {
         self.version = version
     }
 
-    func noteReload() {
+    func recordReload() {
         reloadedAt.withLock { $0 = .seconds(Date.now.timeIntervalSince1970) }
     }
 

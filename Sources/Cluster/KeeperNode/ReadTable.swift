@@ -30,9 +30,9 @@ final class ReadTable: Sendable {
         return latest.withLock { $0.owner(of: token, overlap: overlap, at: now) }
     }
 
-    /// See `CredentialState.isOfAnotherAccount`.
-    func hasTokenOfAnotherAccount(_ app: AppID) -> Bool {
-        latest.withLock { $0.credentials[CredentialID(app)]?.isOfAnotherAccount == true }
+    /// See `CredentialState.belongsToDifferentAccount`.
+    func hasTokenForDifferentAccount(_ app: AppID) -> Bool {
+        latest.withLock { $0.credentials[CredentialID(app)]?.belongsToDifferentAccount == true }
     }
 
     var node: NodeState { latest.withLock { $0.node } }

@@ -67,16 +67,16 @@ struct ChangePlanner {
     private func rotateKey(of id: String, grace: Duration) throws(ChangeRejection) -> Change {
         guard let previous = try entryToEdit(), let settings = previous.settings else { throw .notFound }
 
-        let workingKeys = (previous.keys ?? []).filter { registry.works(key: $0.digest, at: now) }
-        let hasRoom = workingKeys.count < Self.maxKeysPerClient
-        guard hasRoom || grace == .zero else { throw .tooManyKeys(workingKeys.count) }
+        let validKeys = (previous.keys ?? []).filter { registry.works(key: $0.digest, at: now) }
+        let isBelowLimit = validKeys.count < Self.maxKeysPerClient
+        guard isBelowLimit || grace == .zero else { throw .tooManyKeys(validKeys.count) }
 
         // Round up to a whole second, so that the grace period is never shortened.
         let end = grace == .zero ? Self.revoked : (unixMilliseconds + Int(grace.milliseconds) + 999) / 1000
-        let endings = workingKeys.map { expiryEntry(ofKey: $0.digest, at: end) }
+        let expiryEntries = validKeys.map { expiryEntry(ofKey: $0.digest, at: end) }
         return Change(
             summary: .rotatedKey(ofClient: id, grace: grace),
-            entries: endings + [definition(settings, keys: [issuedKey] + workingKeys)],
+            entries: expiryEntries + [definition(settings, keys: [issuedKey] + validKeys)],
             key: newKey
         )
     }
@@ -160,14 +160,14 @@ struct ChangePlanner {
         let exists = registry.source(of: request.item) != nil
         let version = registry.header(of: request.item)?.version.description
 
-        let holds =
+        let isSatisfied =
             switch request.precondition {
             case nil: true
             case .exists: exists
             case .isNew: !exists
             case .hasVersion(let versions): versions.contains { $0 == version }
             }
-        guard holds else { throw .preconditionFailed }
+        guard isSatisfied else { throw .preconditionFailed }
     }
 
     private func editedKeys(from previous: RegistryEntry.Stored, to settings: JSONValue) -> [String] {

@@ -22,7 +22,7 @@ struct LogFollower: Sendable {
     private let log: RegistryLog
     private var position = RegistryLog.Position.start
     /// The entries whose latest version is not in the log up to `position`.
-    private var lacking: Set<RegistryEntry.Name> = []
+    private var missingFromLog: Set<RegistryEntry.Name> = []
     /// The number of valid records up to `position`, including superseded ones.
     private var recordCount = 0
     private var hasPreviousSecretRecords = false
@@ -30,7 +30,7 @@ struct LogFollower: Sendable {
     /// The end of the last synchronization that succeeded.
     private var lastSuccess: ContinuousClock.Instant?
     /// Since when the log has been followed without a pause or a loss of data.
-    private var steadySince: ContinuousClock.Instant?
+    private var stableSince: ContinuousClock.Instant?
     private var nextSweep = ContinuousClock.now + sweepPeriod
 
     init(_ log: RegistryLog) {
@@ -39,8 +39,8 @@ struct LogFollower: Sendable {
 
     /// Whether we can assume that the registry has every change that any node has confirmed.
     var isSettled: Bool {
-        guard let steadySince else { return false }
-        return steadySince.duration(to: .now) >= Self.settlingTime
+        guard let stableSince else { return false }
+        return stableSince.duration(to: .now) >= Self.settlingTime
     }
 
     // MARK: Reading
@@ -49,7 +49,7 @@ struct LogFollower: Sendable {
     mutating func pull(into registry: inout Registry, changed: inout Set<RegistryEntry.Name>) async throws(StoreError) {
         let deadline = ContinuousClock.now + Self.timeout
         if let lastSuccess, lastSuccess.duration(to: .now) > Self.maxPause {
-            steadySince = nil
+            stableSince = nil
         }
         if .now >= nextSweep {
             nextSweep = .now + Self.sweepPeriod
@@ -69,11 +69,11 @@ struct LogFollower: Sendable {
 
             for json in page.records {
                 guard let entry = knownEntries[json] ?? RegistryEntry(json: json) else { continue }
-                take(entry, into: &registry, changed: &changed)
+                merge(entry, into: &registry, changed: &changed)
             }
             // The previous secret may be compromised, so trust it only during startup.
             if lastSuccess == nil {
-                takePreviousSecretRecords(page.previousSecretRecords, into: &registry, changed: &changed)
+                mergePreviousSecretRecords(page.previousSecretRecords, into: &registry, changed: &changed)
             }
             position = page.end
             hasMore = page.hasMore
@@ -83,14 +83,14 @@ struct LogFollower: Sendable {
     private mutating func startOver(with registry: Registry) {
         let hasLostData = position != .start
         if hasLostData {
-            steadySince = nil
+            stableSince = nil
         }
-        lacking = Set(registry.entries.keys)
+        missingFromLog = Set(registry.entries.keys)
         recordCount = 0
         hasPreviousSecretRecords = false
     }
 
-    private mutating func take(
+    private mutating func merge(
         _ entry: RegistryEntry,
         into registry: inout Registry,
         changed: inout Set<RegistryEntry.Name>
@@ -101,11 +101,11 @@ struct LogFollower: Sendable {
             changed.insert(name)
         }
         if registry.entries[name]?.header.version == entry.header.version {
-            lacking.remove(name)
+            missingFromLog.remove(name)
         }
     }
 
-    private mutating func takePreviousSecretRecords(
+    private mutating func mergePreviousSecretRecords(
         _ records: [[UInt8]],
         into registry: inout Registry,
         changed: inout Set<RegistryEntry.Name>
@@ -125,18 +125,18 @@ struct LogFollower: Sendable {
     /// - Returns: True if there was nothing to write. Otherwise, pull and push again.
     mutating func push(from registry: Registry) async throws(StoreError) -> Bool {
         // Forget a change that could not be saved here and that Redis lost immediately.
-        lacking = lacking.filter { registry.entries[$0] != nil }
+        missingFromLog = missingFromLog.filter { registry.entries[$0] != nil }
 
         let needsCompaction = recordCount > 2 * registry.entries.count + Self.maxSurplus
         let needsRewrite = needsCompaction || hasPreviousSecretRecords
-        guard needsRewrite || !lacking.isEmpty else {
+        guard needsRewrite || !missingFromLog.isEmpty else {
             lastSuccess = .now
-            steadySince = steadySince ?? .now
+            stableSince = stableSince ?? .now
             return true
         }
 
         // To every node, this one included, a rewritten log looks like one that has lost all but the first batch.
-        let names = needsRewrite ? Set(registry.entries.keys) : lacking
+        let names = needsRewrite ? Set(registry.entries.keys) : missingFromLog
         _ = try await log.append(Self.firstBatch(of: names, in: registry), at: position, isReplacing: needsRewrite)
         return false
     }
@@ -145,7 +145,7 @@ struct LogFollower: Sendable {
     mutating func append(_ entries: [RegistryEntry]) async throws(StoreError) -> Bool {
         guard try await log.append(entries.map(\.json), at: position) else { return false }
         // They count as stored only once a `pull` has seen them, because Redis may roll back to just before them.
-        lacking.formUnion(entries.map(\.header.name))
+        missingFromLog.formUnion(entries.map(\.header.name))
         return true
     }
 

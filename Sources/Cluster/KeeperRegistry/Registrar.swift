@@ -54,7 +54,7 @@ package final class Registrar: Sendable {
     /// How long a change may wait for its turn, and for the store to settle.
     private static let commitTimeout = Duration.seconds(8)
     private static let catchUpTimeout = Duration.seconds(2)
-    private static let retriesAtStart = 2
+    private static let startupRetries = 2
     private static let retryPause = Duration.milliseconds(20)
 
     /// `run` moves the replica out of here.
@@ -73,7 +73,7 @@ package final class Registrar: Sendable {
         var replica = try Replica(file: file, copy: copy, log: log)
         await replica.synchronize()
         // Retry, because a busy machine can time out here, and the node would then briefly accept a revoked key.
-        for _ in 0..<Self.retriesAtStart {
+        for _ in 0..<Self.startupRetries {
             if replica.state.storeError == nil { break }
             // Right after a failure, the link would only repeat its error.
             _ = await Task.pause(for: Self.pollPeriod)
@@ -113,12 +113,12 @@ package final class Registrar: Sendable {
 
     /// Applies the changes that are currently in the store.
     package func synchronize() async {
-        await inTurn { await $0.synchronize() }
+        await enqueue { await $0.synchronize() }
     }
 
     /// Replaces the apps and clients of the file.
     package func reload(_ file: Configuration) async {
-        await inTurn { await $0.reload(file) }
+        await enqueue { await $0.reload(file) }
     }
 
     /// Returns the change that `commit` would make now, without making it.
@@ -138,7 +138,7 @@ package final class Registrar: Sendable {
     package func catchUp(with header: RegistryEntry.Header) async -> Bool {
         let deadline = ContinuousClock.now + Self.catchUpTimeout
         repeat {
-            await inTurn { replica in
+            await enqueue { replica in
                 if !replica.state.registry.includes(header), .now < deadline {
                     await replica.synchronize()
                 }
@@ -157,17 +157,17 @@ package final class Registrar: Sendable {
     ) async throws(ChangeRejection) -> Value {
         let deadline = ContinuousClock.now + Self.commitTimeout
         repeat {
-            if let value = try await inTurn(before: deadline, work) { return value }
+            if let value = try await enqueue(before: deadline, work) { return value }
         } while await Task.pause(for: Self.retryPause)
         throw .storeUnavailable(.timedOut)
     }
 
     /// Queues the work, and skips it if the deadline has passed by the time its turn comes.
-    private func inTurn<Value: Sendable>(
+    private func enqueue<Value: Sendable>(
         before deadline: ContinuousClock.Instant,
         _ work: @escaping @Sendable (inout Replica) async throws(ChangeRejection) -> Value
     ) async throws(ChangeRejection) -> Value {
-        let result = await inTurn { replica -> Result<Value, ChangeRejection> in
+        let result = await enqueue { replica -> Result<Value, ChangeRejection> in
             guard .now < deadline else { return .failure(.storeUnavailable(replica.state.storeError ?? .timedOut)) }
             do throws(ChangeRejection) {
                 return .success(try await work(&replica))
@@ -183,7 +183,7 @@ package final class Registrar: Sendable {
     ///
     /// Cancellation is ignored, so that a change is never made without being recorded.
     @discardableResult
-    private func inTurn<Value: Sendable>(_ work: @escaping @Sendable (inout Replica) async -> Value) async -> Value? {
+    private func enqueue<Value: Sendable>(_ work: @escaping @Sendable (inout Replica) async -> Value) async -> Value? {
         await withCheckedContinuation { continuation in
             let queued = jobs.continuation.yield { replica in
                 let value = await work(&replica)

@@ -79,18 +79,18 @@ struct Replica: Sendable {
                 try await follower.pull(into: &state.registry, changed: &changed)
             } catch {
                 // Apply what was read, so that a revocation takes effect even if later pages could not be read.
-                await noteChanges(in: changed)
+                await publishChanges(in: changed)
                 throw error
             }
-            await noteChanges(in: changed)
+            await publishChanges(in: changed)
 
-            let isInStep = try await follower.push(from: state.registry)
-            if isInStep { return }
+            let isInSync = try await follower.push(from: state.registry)
+            if isInSync { return }
         }
         throw .timedOut
     }
 
-    private mutating func noteChanges(in names: Set<RegistryEntry.Name>) async {
+    private mutating func publishChanges(in names: Set<RegistryEntry.Name>) async {
         guard !names.isEmpty else { return }
         isSaved = false
         await publish(changedApps: Set(names.compactMap(\.app)))
@@ -127,7 +127,7 @@ struct Replica: Sendable {
         for entry in change.entries {
             next.merge(entry)
         }
-        guard try await store(change, leadingTo: next) else { return nil }
+        guard try await store(change, resultingIn: next) else { return nil }
 
         state.registry = next
         await publish(changedApps: Set(change.entries.compactMap(\.header.name.app)))
@@ -135,7 +135,7 @@ struct Replica: Sendable {
     }
 
     /// Writes the change to the log and the disk, or returns false if another node's change came first.
-    private mutating func store(_ change: Change, leadingTo next: Registry) async throws(ChangeRejection) -> Bool {
+    private mutating func store(_ change: Change, resultingIn next: Registry) async throws(ChangeRejection) -> Bool {
         do {
             try await checkDisk()
         } catch {

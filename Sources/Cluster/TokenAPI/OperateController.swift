@@ -45,7 +45,7 @@ struct OperateController: Sendable {
 
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
-        node.noteForcedRefresh(of: app.id, by: client.id)
+        node.recordForcedRefresh(of: app.id, by: client.id)
         let result = try await tokens.refresh(app, because: .forced, for: client, from: context.requester)
         let credential = result.reading.credential
         let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
@@ -67,7 +67,7 @@ struct OperateController: Sendable {
         defer { extendLifetime(slot) }
         let start = node.now
 
-        switch try await deposeLeader(for: client) {
+        switch try await requestLeaderStepDown(for: client) {
         case .handedOver(let leader, let epoch, let gap):
             let took = node.now - start
             return Response(
@@ -99,13 +99,13 @@ struct OperateController: Sendable {
     ///
     /// If that node points to a third, leadership has just moved. The operator did not mean the new leader, so it
     /// stays.
-    private func deposeLeader(for client: Client) async throws(APIError) -> StepDownOutcome {
+    private func requestLeaderStepDown(for client: Client) async throws(APIError) -> StepDownOutcome {
         let outcome = await node.stepDown(for: client.id)
         guard case .notLeader(let leader?) = outcome else { return outcome }
         do {
             return try await node.askToStepDown(leader, for: client.id)
         } catch {
-            throw APIError(.badGateway, .stepDownGotNoResponse(cause: error))
+            throw APIError(.badGateway, .stepDownNoResponse(cause: error))
         }
     }
 }

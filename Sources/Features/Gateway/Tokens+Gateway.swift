@@ -30,8 +30,8 @@ extension Tokens {
     }
 
     /// Raises the alarm that WeChat rejects this node's address for the app, or clears it with nil.
-    func noteAddressRejection(_ failure: FetchFailure?, of app: AppID) {
-        node.noteAddressRejection(failure, app: app)
+    func recordAddressRejection(_ failure: FetchFailure?, of app: AppID) {
+        node.recordAddressRejection(failure, app: app)
     }
 
     private func token(of app: App, otherThan rejected: Token) -> Token? {

@@ -90,7 +90,7 @@ struct LiveCheck {
         await checkFeatures(in: cluster)
 
         let conflict = CheckPhrase.otherSecret(cluster: cluster.name)
-        switch redis.clusterWithOtherSecret {
+        switch redis.clusterWithDifferentSecret {
         case .running:
             throw CommandError(.configuration, conflict)
         case .stopped:

@@ -11,7 +11,7 @@ extension RedisInspection {
             route: cluster.redis,
             keyring: Keyring(cluster.secret),
             hasMirrors: hasMirrors,
-            patience: .seconds(5)
+            timeout: .seconds(5)
         )
     }
 }

@@ -22,9 +22,9 @@ struct VerdictTests {
 
         keeper.demand.hasReport = true
         keeper.probe(&context)
-        keeper.probed(.dead(errcode: 40001), &context)
+        keeper.handleProbeOutcome(.dead(errcode: 40001), &context)
         // The node briefly becomes a follower, and reads a record in which the token is not marked as dead.
-        keeper.liveness.takeLeadersVerdict(isDead: false)
+        keeper.liveness.adoptLeaderStatus(isDead: false)
 
         let report = RefreshRequest(credentialID: .classic, reason: .report(credential.fingerprint))
         #expect(keeper.response(to: report, since: context.now, context) == nil)

@@ -44,7 +44,7 @@ import WeChatSimulator
             var error = WeChatError(.addressRejected, errcode: 40164, app: shop)
             error.address = Excerpt("203.0.113.9")
 
-            node.service.noteAddressRejection(FetchFailure(rejectedWith: error), app: shop)
+            node.service.recordAddressRejection(FetchFailure(rejectedWith: error), app: shop)
 
             try await eventually("the message") { !cluster.weChat.messages.isEmpty }
             // Skip the title, which also contains the node's name.
@@ -53,7 +53,7 @@ import WeChatSimulator
                 #expect(text.contains(part))
             }
 
-            node.service.noteAddressRejection(nil, app: shop)
+            node.service.recordAddressRejection(nil, app: shop)
             #expect(!node.alarmKinds.contains(.addressRejected))
         }
     }

@@ -13,7 +13,7 @@ extension StoreTests {
         @Test(arguments: Backend.servers)
         func `only missing or modified mirrors are rewritten`(backend: Backend) async throws {
             // The store compares 200 keys at a time, so these make three batches.
-            let keys = (0..<450).map { MirrorKey("m\($0)", .token) } + [MirrorKey("end", .end(lessSeconds: 120))]
+            let keys = (0..<450).map { MirrorKey("m\($0)", .token) } + [MirrorKey("end", .end(marginSeconds: 120))]
             let expiry = ContinuousClock.now + .seconds(600)
             let tamperingCommands = [
                 "DEL m0 m1",
@@ -45,7 +45,7 @@ extension StoreTests {
                     MirrorKey("denied", .token),
                     MirrorKey("m:plain", .token),
                     MirrorKey("m:json", .quotedToken),
-                    MirrorKey("m:end", .end(lessSeconds: 120)),
+                    MirrorKey("m:end", .end(marginSeconds: 120)),
                 ]
                 let mirror = TokenMirror(token: Token("a\"b"), timeLeft: .seconds(600), keys: keys)
 

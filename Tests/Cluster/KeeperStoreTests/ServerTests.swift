@@ -108,7 +108,7 @@ extension StoreTests {
             try await withRedis { store, server in
                 try await store.put()
 
-                #expect(try await inspect(server.endpoint).clusterWithOtherSecret == nil)
+                #expect(try await inspect(server.endpoint).clusterWithDifferentSecret == nil)
 
                 #expect(try await server.send("DBSIZE") == .integer(2), "the record and the list of changes")
             }

@@ -209,11 +209,11 @@ final class FakeNode: NodeAPI {
         with { $0.history }
     }
 
-    func noteForcedRefresh(of app: AppID, by client: String) {
+    func recordForcedRefresh(of app: AppID, by client: String) {
         with { $0.operators.append(client) }
     }
 
-    func noteAddressRejection(_ failure: FetchFailure?, app: AppID) {
+    func recordAddressRejection(_ failure: FetchFailure?, app: AppID) {
         with { $0.addressRejections[app] = failure }
     }
 }

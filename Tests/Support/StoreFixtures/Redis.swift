@@ -54,7 +54,7 @@ func inspect(_ endpoint: RedisEndpoint, hasMirrors: Bool = false) async throws -
             route: .address(endpoint),
             keyring: Keyring(secret),
             hasMirrors: hasMirrors,
-            patience: .seconds(20)
+            timeout: .seconds(20)
         )
     } catch let failure {
         throw failure.error

@@ -17,7 +17,7 @@ struct CredentialPool {
 
     func contains(_ id: CredentialID) -> Bool { entries.keys.contains(id) }
 
-    var nextWakeUp: Instant { min(hasRoomForStep ? steps.earliest : .never, waiterTimers.earliest) }
+    var nextWakeUp: Instant { min(canStartStep ? steps.earliest : .never, waiterTimers.earliest) }
 
     /// Whether no step is in progress and all our calls have been closed in the store.
     var isIdle: Bool {
@@ -40,7 +40,7 @@ struct CredentialPool {
         ids.lazy.compactMap { self[$0] }.first { $0.duty(context) == duty }
     }
 
-    private var hasRoomForStep: Bool { busyCount < Schedule.maxConcurrentSteps }
+    private var canStartStep: Bool { busyCount < Schedule.maxConcurrentSteps }
 
     private func isConfigured(_ id: CredentialID) -> Bool { entries[id]?.isConfigured == true }
 
@@ -107,7 +107,7 @@ struct CredentialPool {
         while let id = waiterTimers.pop(at: context.now) {
             settle(id, &context)
         }
-        while hasRoomForStep, let id = steps.pop(at: context.now) {
+        while canStartStep, let id = steps.pop(at: context.now) {
             update(id, &context) { keeper, context in keeper.startDueStep(&context) }
         }
     }
@@ -149,13 +149,13 @@ struct CredentialPool {
     /// Handles another node's response to a forwarded request.
     ///
     /// `response` is nil if there was no response.
-    mutating func forwarded(_ forward: Forward, _ response: RefreshResponse?, _ context: inout NodeContext) {
+    mutating func handleResponse(to forward: Forward, _ response: RefreshResponse?, _ context: inout NodeContext) {
         let id = forward.request.credentialID
-        update(id, &context) { keeper, context in keeper.forwarded(forward, response, context) }
+        update(id, &context) { keeper, context in keeper.handleResponse(to: forward, response, context) }
 
         // If the leader cannot fetch and this node can, the callers wait for our own attempt.
         let takesOver = response?.isUnableToFetch == true && self[id]?.duty(context) == .standIn
-        entries[id]?.waiters.forwarded(forward, takesOver ? nil : response, &context)
+        entries[id]?.waiters.handleResponse(to: forward, takesOver ? nil : response, &context)
         settle(id, &context)
     }
 

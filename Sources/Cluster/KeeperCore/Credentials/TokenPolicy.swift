@@ -19,7 +19,7 @@ struct TokenPolicy {
         /// Fetch again, which also detects a replacement before our token dies.
         case fetch
         /// Probe, and fetch only if probes fail, because WeCom throttles fetches.
-        case probeOrElseFetch
+        case probeWithFetchFallback
         /// Do not check, because no harmless call accepts a ticket.
         case unwatched
     }
@@ -34,11 +34,11 @@ struct TokenPolicy {
     /// Whether `expires_in` is the real remaining lifetime.
     ///
     /// For a ticket, WeChat says 7200 s regardless of its age.
-    var statesTrueLifetime = true
+    var reportsActualLifetime = true
     /// Whether a new token is available only after the old one has expired.
     var hasGapAtExpiry = false
     /// Whether an IP address that is rejected for all other calls, including probes, can still fetch tokens.
-    var anyAddressMayFetch = false
+    var canFetchFromAnyAddress = false
 }
 
 extension TokenType {
@@ -51,12 +51,12 @@ extension TokenType {
         case .wecom:
             TokenPolicy(
                 renewal: .inLastMinutes,
-                watchMethod: .probeOrElseFetch,
+                watchMethod: .probeWithFetchFallback,
                 hasGapAtExpiry: true,
-                anyAddressMayFetch: true
+                canFetchFromAnyAddress: true
             )
         case .ticket:
-            TokenPolicy(renewal: .beforeTrustEnds, watchMethod: .unwatched, statesTrueLifetime: false)
+            TokenPolicy(renewal: .beforeTrustEnds, watchMethod: .unwatched, reportsActualLifetime: false)
         }
     }
 }

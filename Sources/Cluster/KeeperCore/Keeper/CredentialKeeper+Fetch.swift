@@ -68,7 +68,7 @@ extension CredentialKeeper {
     /// the call will still end within W.
     mutating func announcementEnded(_ fetch: Fetch, _ reply: StoreReply?, _ context: inout NodeContext) {
         guard let reply else {
-            retry.announcementWasLate()
+            retry.recordLateAnnouncement()
             return
         }
         // The store rejects `begin` if the record or the lease has changed. The next plan starts from the new state.
@@ -79,7 +79,7 @@ extension CredentialKeeper {
         } else if replication.callGuard.allowsCall(announcedAt: fetch.startedAt, context) {
             call(fetch, &context)
         } else {
-            retry.announcementWasLate()
+            retry.recordLateAnnouncement()
             close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)
         }
     }
@@ -97,7 +97,7 @@ extension CredentialKeeper {
 
     // MARK: Handling the outcome
 
-    mutating func called(_ outcome: CallOutcome, _ context: inout NodeContext) {
+    mutating func handleCallOutcome(_ outcome: CallOutcome, _ context: inout NodeContext) {
         guard case .calling(let fetch) = activity else { return }
         callEnded(fetch, outcome, &context)
     }
@@ -112,15 +112,15 @@ extension CredentialKeeper {
 
         switch outcome {
         case .issued(let token, let lifetime):
-            received(makeCredential(token, lifetime: lifetime, from: fetch, context), from: fetch, &context)
+            handleResult(makeCredential(token, lifetime: lifetime, from: fetch, context), from: fetch, &context)
         case .rejected(let rejection):
             // `force_refresh` has its own quota. Running out of it must not delay ordinary renewals.
             let reaction = fetch.kind == .stableForced ? .backOff : rejection.reaction
-            failedHarmlessly(fetch, rejection.failure, reaction: reaction, &context)
+            handleFailureWithoutRotation(fetch, rejection.failure, reaction: reaction, &context)
         case .unknown(let failure, let isLate) where fetch.kind.rotates:
-            mayHaveRotated(fetch, failure, isLate: isLate, &context)
+            handlePossibleRotation(fetch, failure, isLate: isLate, &context)
         case .notSent(let failure), .unknown(let failure, _):
-            failedHarmlessly(fetch, failure, reaction: nil, &context)
+            handleFailureWithoutRotation(fetch, failure, reaction: nil, &context)
         }
     }
 
@@ -132,21 +132,21 @@ extension CredentialKeeper {
     /// Backs off after a call that definitely rotated nothing, and closes the call.
     ///
     /// `reaction` is nil if WeChat did not respond.
-    private mutating func failedHarmlessly(
+    private mutating func handleFailureWithoutRotation(
         _ fetch: Fetch,
         _ failure: FetchFailure,
         reaction: Rejection.Reaction?,
         _ context: inout NodeContext
     ) {
         let backoff = retry.backOff(after: failure, reaction: reaction, jitter: jitter, context)
-        noteFailure(of: fetch, backoff, mayHaveRotated: false, &context)
+        reportFailure(of: fetch, backoff, mayHaveRotated: false, &context)
         if let callID = fetch.callID {
             close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)
         }
     }
 
     /// Backs off after a rotating call whose response was lost, and leaves the call open.
-    private mutating func mayHaveRotated(
+    private mutating func handlePossibleRotation(
         _ fetch: Fetch,
         _ failure: FetchFailure,
         isLate: Bool,
@@ -154,10 +154,10 @@ extension CredentialKeeper {
     ) {
         // WeChat keeps only one previous token alive, so a second lost call may have invalidated the one we serve.
         if liveness.hasUnstoredCall {
-            watch.callMayHaveEndedToken(at: context.now)
+            watch.scheduleCheckAfterLostResponse(at: context.now)
         }
         let backoff = retry.backOff(after: failure, reaction: nil, jitter: jitter, context)
-        noteFailure(of: fetch, backoff, mayHaveRotated: true, &context)
+        reportFailure(of: fetch, backoff, mayHaveRotated: true, &context)
         limiter.count(fetch.cause, at: context.now)
 
         // If this process was paused during the call, its successor may have fetched a token since then. That token is
@@ -165,11 +165,11 @@ extension CredentialKeeper {
         let callEnd = isLate ? context.now : min(context.now, fetch.startedAt + context.schedule.callTimeout)
         let isSuperseded = current.map { $0.fetchedAt >= callEnd } ?? false
         if !isSuperseded {
-            liveness.noteUnstoredCall(from: fetch.startedAt, to: callEnd)
+            liveness.recordUnstoredCall(from: fetch.startedAt, to: callEnd)
         }
     }
 
-    private func noteFailure(
+    private func reportFailure(
         of fetch: Fetch,
         _ backoff: Retry.Backoff,
         mayHaveRotated: Bool,
@@ -188,17 +188,17 @@ extension CredentialKeeper {
 
     // MARK: Handling the result
 
-    private mutating func received(_ new: Credential, from fetch: Fetch, _ context: inout NodeContext) {
+    private mutating func handleResult(_ new: Credential, from fetch: Fetch, _ context: inout NodeContext) {
         retry.reset()
         watch.fetchSucceeded(context)
 
         if let old = current, old.token == new.token {
             if liveness.isDead {
                 liveness.revive()
-                watch.noteVerdict(failure: nil, at: context.now)
+                watch.cacheProbeResult(failure: nil, at: context.now)
             }
-            if isWorthStoring(new, sameValueAs: old, from: fetch, at: context.now) {
-                keep(new, from: fetch, &context)
+            if shouldStore(new, sameValueAs: old, from: fetch, at: context.now) {
+                adoptAndStore(new, from: fetch, &context)
             }
         } else {
             // If no probe has reported the early death yet, this fetch is what discovered it.
@@ -206,7 +206,7 @@ extension CredentialKeeper {
                 context.note(.diedEarly(id, errcode: nil))
             }
             context.note(.fetched(id, new, took: context.now - fetch.startedAt))
-            keep(new, from: fetch, &context)
+            adoptAndStore(new, from: fetch, &context)
         }
 
         // A result that we did not adopt says nothing about our current credential.
@@ -219,28 +219,28 @@ extension CredentialKeeper {
     ///
     /// Most routine fetches return what we already have, and writing it every time would put needless
     /// load on the store.
-    private func isWorthStoring(
+    private func shouldStore(
         _ new: Credential,
         sameValueAs old: Credential,
         from fetch: Fetch,
         at now: Instant
     ) -> Bool {
-        let hasOtherExpiry = (new.expiresAt - old.expiresAt).isAbove(Schedule.expiryTolerance) || old.expiresAt <= now
-        let extendsTrust = !policy.statesTrueLifetime
-        let hasOtherSettings = !old.matches(fetch.spec)
-        let settlesUncertainty = fetch.callID != nil || fetch.cause == .reconcile
-        return hasOtherExpiry || extendsTrust || hasOtherSettings || settlesUncertainty
+        let hasExpiryChanged = (new.expiresAt - old.expiresAt).isAbove(Schedule.expiryTolerance) || old.expiresAt <= now
+        let extendsTrust = !policy.reportsActualLifetime
+        let haveSettingsChanged = !old.matches(fetch.spec)
+        let resolvesUncertainty = fetch.callID != nil || fetch.cause == .reconcile
+        return hasExpiryChanged || extendsTrust || haveSettingsChanged || resolvesUncertainty
     }
 
     /// Adopts the result of our call unless we have a newer one, and writes it to the store.
-    private mutating func keep(_ new: Credential, from fetch: Fetch, _ context: inout NodeContext) {
+    private mutating func adoptAndStore(_ new: Credential, from fetch: Fetch, _ context: inout NodeContext) {
         if isNewest(new, from: fetch) {
             adopt(new, context)
         }
 
         if let callID = fetch.callID {
             if fetch.kind.rotates {
-                liveness.noteUnstoredCall(from: fetch.startedAt, to: context.now)
+                liveness.recordUnstoredCall(from: fetch.startedAt, to: context.now)
             }
             let store = StoreCommand.Store(id, callID: callID, credential: new.shifted(by: context.storeOffset))
             close(with: .store(store), &context)
@@ -277,7 +277,7 @@ extension CredentialKeeper {
             account: fetch.spec.account,
             cause: fetch.cause
         )
-        if !policy.statesTrueLifetime {
+        if !policy.reportsActualLifetime {
             new.expiresAt = trustedExpiry(of: new, from: fetch, context.schedule)
         }
 

@@ -24,7 +24,7 @@ extension CredentialKeeper {
     /// The keeper does not wait for the response, so a dead peer cannot tie up the step slots that renewals need.
     mutating func lookUp(at peer: Member, _ context: inout NodeContext) {
         forward(RefreshRequest(credentialID: id, reason: .lookup), to: peer, &context)
-        let pause = policy.fetchRotates ? context.schedule.closeWatch : Schedule.lookupPause
+        let pause = policy.fetchRotates ? context.schedule.fastCheckInterval : Schedule.lookupPause
         polling.lookupWasSent(nextAt: context.now + max(pause, context.checkRound))
     }
 
@@ -40,7 +40,7 @@ extension CredentialKeeper {
     /// Handles another node's response to our own request or to one that we forwarded for a caller.
     ///
     /// `response` is nil if there was no response.
-    mutating func forwarded(_ forward: Forward, _ response: RefreshResponse?, _ context: NodeContext) {
+    mutating func handleResponse(to forward: Forward, _ response: RefreshResponse?, _ context: NodeContext) {
         if case .asking(let awaited) = activity, awaited == forward {
             activity = .idle
             polling.requestEnded(at: context.now)
@@ -60,7 +60,7 @@ extension CredentialKeeper {
             }
         }
         if replacesRecord {
-            heardFromLeader(response, to: forward.request, context)
+            applyLeaderResponse(response, to: forward.request, context)
         }
     }
 
@@ -81,7 +81,7 @@ extension CredentialKeeper {
     }
 
     /// Applies the last leader's response the way a follower normally applies the record.
-    private mutating func heardFromLeader(
+    private mutating func applyLeaderResponse(
         _ response: RefreshResponse,
         to request: RefreshRequest,
         _ context: NodeContext
@@ -89,17 +89,17 @@ extension CredentialKeeper {
         switch response {
         case .token(let grant) where grant.credential.matches(spec):
             if current?.token == grant.credential.token {
-                takeLeadersVerdict(failure: nil, context)
+                adoptLeaderStatus(failure: nil, context)
             }
         case .token, .unknownApp, .lacksParentToken:
-            polling.leaderIsUnable(until: context.now + Schedule.responseWait)
+            polling.markLeaderUnableToFetch(until: context.now + Schedule.responseWait)
         case .unreachable(_, let retryAfter) where response.isUnableToFetch:
-            polling.leaderIsUnable(until: context.now + max(retryAfter, Schedule.responseWait))
+            polling.markLeaderUnableToFetch(until: context.now + max(retryAfter, Schedule.responseWait))
         case .rejected(let failure, _), .unreachable(let failure, _):
             // A report can also fail because WeChat rejects the probe, so only the response to a renewal shows the
             // state of the token.
             if request.reason == .renewal {
-                takeLeadersVerdict(failure: failure, context)
+                adoptLeaderStatus(failure: failure, context)
             } else {
                 polling.askLeaderSoon()
             }
@@ -111,11 +111,11 @@ extension CredentialKeeper {
     /// Adopts the leader's view of the credential.
     ///
     /// `failure` is why the leader's last call failed, or nil if it succeeded.
-    private mutating func takeLeadersVerdict(failure: FetchFailure?, _ context: NodeContext) {
-        retry.takeOverLeadersFailure(failure)
-        liveness.takeLeadersVerdict(isDead: failure?.isTokenDead == true)
+    private mutating func adoptLeaderStatus(failure: FetchFailure?, _ context: NodeContext) {
+        retry.adoptLeaderFailure(failure)
+        liveness.adoptLeaderStatus(isDead: failure?.isTokenDead == true)
         isAwaited = false
         watch.leaderResponded(context)
-        polling.leaderResponded(hasLeftUsWithoutCredential: trustedCredential(at: context.now) == nil, context)
+        polling.leaderResponded(isCredentialMissing: trustedCredential(at: context.now) == nil, context)
     }
 }

@@ -13,8 +13,8 @@ extension CredentialKeeper {
         if policy.fetchRotates { return ordinary }
 
         // The store may be back, but its record is out of date until the leader has fetched again.
-        let awaitsLeadersResult = !situation.isLeader && (isProvisional || situation.leaderHasProvisional)
-        guard situation.isStoreUnavailable || awaitsLeadersResult else { return ordinary }
+        let isWaitingForLeaderResult = !situation.isLeader && (isProvisional || situation.leaderHasProvisional)
+        guard situation.isStoreUnavailable || isWaitingForLeaderResult else { return ordinary }
 
         let canRelyOnLeader = situation.canAskLeader && context.now >= polling.leaderUnableUntil
         return canRelyOnLeader ? .ask : .standIn
@@ -62,8 +62,8 @@ extension CredentialKeeper {
         }
         guard !isProvisional else { return }
 
-        let hidesOurUnstoredCall = liveness.hasUnstoredCall && !stored.isMarked
-        if hidesOurUnstoredCall {
+        let isMarkMissing = liveness.hasUnstoredCall && !stored.isMarked
+        if isMarkMissing {
             plan.consider(.put, at: replication.nextWrite)
         } else if context.situation.isLeader {
             let isUpToDate = replication.holds(current) && stored.lastFailure == sharedFailure
@@ -79,7 +79,7 @@ extension CredentialKeeper {
     /// Marks the record if the repair of a dead token has to wait, so that other nodes stop trusting the token.
     private func planDoubtMark(_ plan: inout Plan, _ context: NodeContext) {
         guard context.situation.isLeader, needsRotation, !isProvisional else { return }
-        if replication.isKnownToBeUnmarked {
+        if replication.isRecordUnmarked {
             plan.consider(.put, at: replication.nextWrite)
         }
     }
@@ -142,8 +142,8 @@ extension CredentialKeeper {
             time = max(time, retry.notBefore)
 
             // Every call whose response is lost may use up quota, no matter which node made it.
-            let keepsLosingResponses = liveness.hasUnstoredCall && retry.failureCount > Schedule.quickRetries
-            if policy.fetchRotates, keepsLosingResponses {
+            let hasRepeatedLostResponses = liveness.hasUnstoredCall && retry.failureCount > Schedule.quickRetries
+            if policy.fetchRotates, hasRepeatedLostResponses {
                 time = max(time, replication.callGuard.openSince + context.schedule.repairSpacing)
             }
         }
@@ -198,7 +198,7 @@ extension CredentialKeeper {
         guard context.situation.isStoreUnavailable else { return }
         // This may be the only node that has lost the store, and the others may have replaced the classic token.
         let mayMissRotation = policy.fetchRotates && context.situation.isIsolated
-        let cannotReachWeChat = duty(context) == .standIn && retry.showsWeChatOutOfReach
+        let cannotReachWeChat = duty(context) == .standIn && retry.isWeChatUnreachable
         guard mayMissRotation || cannotReachWeChat else { return }
 
         if let peer = polling.nextPeer(among: context.peers) {
@@ -225,8 +225,8 @@ extension CredentialKeeper {
                 plan.consider(.probe, at: watch.nextExtraCheck)
             }
             if context.situation.isStoreUnavailable, demand.hasReport {
-                let endOfLastVerdict = watch.lastProbeEnd.map { $0 + Schedule.verdictTTL }
-                plan.consider(.probe, at: endOfLastVerdict ?? context.now)
+                let lastResultExpiry = watch.lastProbeEnd.map { $0 + Schedule.probeResultTTL }
+                plan.consider(.probe, at: lastResultExpiry ?? context.now)
             }
         }
     }

@@ -24,7 +24,7 @@ extension CredentialKeeper {
             lastFailure: sharedFailure,
             expectedVersion: replication.storedVersion,
             placeholder: .placeholder(context.newCallID(), window: context.situation.maxCallWindow),
-            isInDoubt: needsMark && replication.isKnownToBeUnmarked
+            isInDoubt: needsMark && replication.isRecordUnmarked
         )
         write(.put(put), isResult: isResult, &context)
     }
@@ -43,7 +43,7 @@ extension CredentialKeeper {
     /// Handles the store's reply to a write.
     ///
     /// `reply` is nil if the write failed or timed out.
-    mutating func replied(to command: StoreCommand, _ reply: StoreReply?, _ context: inout NodeContext) {
+    mutating func handleReply(to command: StoreCommand, _ reply: StoreReply?, _ context: inout NodeContext) {
         let finished = activity
         activity = .idle
         replication.writeEnded(at: context.now)
@@ -56,14 +56,18 @@ extension CredentialKeeper {
             announcementEnded(fetch, reply, &context)
         case .writing(let sentAt, _):
             if let reply {
-                wrote(command, RecordReading(afterWrite: reply, sentAt: sentAt), &context)
+                handleWriteReply(command, RecordReading(afterWrite: reply, sentAt: sentAt), &context)
             }
         case .idle, .calling, .probing, .asking:
             break
         }
     }
 
-    private mutating func wrote(_ command: StoreCommand, _ reading: RecordReading, _ context: inout NodeContext) {
+    private mutating func handleWriteReply(
+        _ command: StoreCommand,
+        _ reading: RecordReading,
+        _ context: inout NodeContext
+    ) {
         replication.storeReplied(to: command)
         if case .store(let store) = command {
             if reading.record?.credential?.token == store.credential.token {
@@ -109,7 +113,7 @@ extension CredentialKeeper {
 
         let adopts = shouldAdoptCredential(of: reading, context)
         if isProvisional {
-            replication.noteVersion(of: reading.record?.credential)
+            replication.recordVersion(of: reading.record?.credential)
             guard adopts else {
                 // The record may now hold the leader's new result, but we have no version to compare. Ask the leader.
                 if hasRecordChanged {
@@ -121,11 +125,11 @@ extension CredentialKeeper {
 
         if adopts, let theirs = reading.localCredential {
             adopt(theirs, context)
-        } else if needsStoredTimesCorrected(reading, context) {
+        } else if hasStoreClockJumped(reading, context) {
             raiseVersion()
         }
 
-        replication.noteWhetherBehind(current, at: context.now)
+        replication.updateBehindSince(current, at: context.now)
         observeMarks(of: reading)
         observeLastFailure(in: reading.record, isFirstReading: isFirstReading, context.situation)
 
@@ -154,16 +158,16 @@ extension CredentialKeeper {
 
     /// Whether a record may replace a provisional credential, even though the record may predate the outage.
     private func canReplace(provisional ours: Credential, with theirs: Credential, _ context: NodeContext) -> Bool {
-        let isOursOfUse = ours.matches(spec) && context.now < ours.expiresAt
-        guard isOursOfUse else { return context.now < theirs.expiresAt }
+        let isCurrentUsable = ours.matches(spec) && context.now < ours.expiresAt
+        guard isCurrentUsable else { return context.now < theirs.expiresAt }
 
         // The leader fetches again instead. A follower can adopt the record if it has the same value.
-        let livesAsLong = theirs.expiresAt + Schedule.expiryTolerance >= ours.expiresAt
-        return !context.situation.isLeader && theirs.token == ours.token && livesAsLong
+        let hasSufficientLifetime = theirs.expiresAt + Schedule.expiryTolerance >= ours.expiresAt
+        return !context.situation.isLeader && theirs.token == ours.token && hasSufficientLifetime
     }
 
     /// Whether the store's clock has jumped, so that the times in the record would mislead a node that starts later.
-    private func needsStoredTimesCorrected(_ reading: RecordReading, _ context: NodeContext) -> Bool {
+    private func hasStoreClockJumped(_ reading: RecordReading, _ context: NodeContext) -> Bool {
         guard context.situation.isLeader, !activity.isBusy else { return false }
         guard let record = reading.record, !record.isMarked else { return false }
         guard let stored = record.credential, let ours = current, stored.version == ours.version else { return false }
@@ -177,7 +181,7 @@ extension CredentialKeeper {
         if record.isMarked {
             liveness.doubt(since: reading.sentAt)
         } else if replication.holds(current) {
-            liveness.clearDoubtUnlessOurs()
+            liveness.clearExternalDoubt()
         }
     }
 
@@ -185,19 +189,19 @@ extension CredentialKeeper {
     ///
     /// The leader itself does this only on its first read after starting. From then on it knows better than the record.
     private mutating func observeLastFailure(in record: Record?, isFirstReading: Bool, _ situation: Situation) {
-        let isAboutOurCredential = replication.holds(current)
+        let matchesCurrent = replication.holds(current)
         let followsRecord = isFirstReading || !situation.isLeader
-        if let record, followsRecord, isAboutOurCredential, !isOfAnotherAccount {
-            retry.takeOverLeadersFailure(record.lastFailure)
+        if let record, followsRecord, matchesCurrent, !belongsToDifferentAccount {
+            retry.adoptLeaderFailure(record.lastFailure)
         }
         if retry.isFailing {
             isAwaited = false
         }
 
         // An isolated node checks the token itself, and keeps its own verdict.
-        let makesOwnChecks = situation.isLeader || situation.isIsolated
-        if isFirstReading || !makesOwnChecks {
-            liveness.takeLeadersVerdict(isDead: isAboutOurCredential && record?.lastFailure?.isTokenDead == true)
+        let checksLocally = situation.isLeader || situation.isIsolated
+        if isFirstReading || !checksLocally {
+            liveness.adoptLeaderStatus(isDead: matchesCurrent && record?.lastFailure?.isTokenDead == true)
         }
     }
 }

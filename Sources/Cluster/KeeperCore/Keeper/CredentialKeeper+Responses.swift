@@ -52,8 +52,8 @@ extension CredentialKeeper {
         if usable.fingerprint != reported { return grant(since: since, context) }
 
         // The caller has reported our current token. Only a recent probe can tell whether it is really dead.
-        guard let verdict = watch.verdict, now < verdict.until else { return nil }
-        if let failure = verdict.failure { return .unreachable(failure, retryAfter: verdict.until - now) }
+        guard let cached = watch.cachedResult, now < cached.until else { return nil }
+        if let failure = cached.failure { return .unreachable(failure, retryAfter: cached.until - now) }
         return grant(since: since, isStillValid: true, context)
     }
 
@@ -68,9 +68,9 @@ extension CredentialKeeper {
 
     private func responseToForcedRefresh(since: Instant, _ context: NodeContext) -> RefreshResponse? {
         let now = context.now
-        let isDoneHere = forcedRefreshEndedAt > since
+        let isDoneLocally = forcedRefreshEndedAt > since
         let isDoneElsewhere = adoptedAt > since && usableCredential(at: now)?.cause == .forced
-        if isDoneHere || isDoneElsewhere {
+        if isDoneLocally || isDoneElsewhere {
             return retry.responseFromLastCall(at: now) ?? grant(since: since, context)
         }
 

@@ -93,7 +93,7 @@ struct CredentialKeeper {
     /// have a different configuration.
     var ownCredential: Credential? { current?.account == spec.account ? current : nil }
 
-    var isOfAnotherAccount: Bool { current != nil && ownCredential == nil }
+    var belongsToDifferentAccount: Bool { current != nil && ownCredential == nil }
 
     /// Our own credential, unless it is dead or has expired.
     func usableCredential(at now: Instant) -> Credential? {
@@ -147,11 +147,11 @@ struct CredentialKeeper {
             liveness.clearUnstoredCall()
             replication.abandonClosing()
         }
-        liveness.clearDoubtUnlessOurs()
+        liveness.clearExternalDoubt()
 
         current = new
         isAwaited = false
-        replication.noteAdoption(of: new)
+        replication.recordAdoption(of: new)
     }
 
     /// Raises our credential's version above that of its record, so that the record is rewritten.
@@ -165,7 +165,7 @@ struct CredentialKeeper {
         CredentialState(
             spec: spec,
             credential: ownCredential,
-            isOfAnotherAccount: isOfAnotherAccount,
+            belongsToDifferentAccount: belongsToDifferentAccount,
             trust: liveness.trust(context.schedule),
             lastFailure: retry.lastFailure,
             nextAttempt: nextAttempt(context),
@@ -190,14 +190,14 @@ struct CredentialKeeper {
         }
 
         let hasFailedWhileUsable = retry.isFailing && usableCredential(at: context.now) != nil
-        guard hasFailedWhileUsable, watchesByFetching || cannotBeWatched else { return nextFetch }
+        guard hasFailedWhileUsable, watchesByFetching || isUncheckable else { return nextFetch }
         return min(nextFetch, max(watch.nextRoutineCheck, retry.notBefore))
     }
 
     /// Whether this classic token is a reason to send callers to other nodes.
     private func isOutOfSync(_ context: NodeContext) -> Bool {
         guard context.situation.isIsolated else { return false }
-        if cannotBeWatched, watch.lastProbeFailure != .rejected { return true }
+        if isUncheckable, watch.lastProbeFailure != .rejected { return true }
 
         // A dead token is not enough, because during a store outage every node may have the same one. But if there are
         // several peers and none responds, this node is probably cut off, and they have a new token.

@@ -10,13 +10,13 @@ struct Lease {
     private(set) var holder: Member?
     /// Until when the holder counts as leader.
     ///
-    /// On a follower this is `takeableAt`, and on the leader it is earlier.
+    /// On a follower this is `acquirableAt`, and on the leader it is earlier.
     private(set) var leadsUntil = Instant.origin
     private(set) var epoch: Epoch = 0
     /// When this node learned of its current term.
     private(set) var termStart = Instant.origin
     /// When the heartbeat will have been unchanged for `ttl`, so that this node may take the lease.
-    private(set) var takeableAt = Instant.never
+    private(set) var acquirableAt = Instant.never
     /// Whether the store shows this node as holder although it has resigned.
     private(set) var needsRelease = false
 
@@ -46,7 +46,7 @@ struct Lease {
         // If the lease key disappears, its holder takes it back, so that eviction in Redis does not change the leader.
         if isMine || !hasSeenTerm {
             tick.expired = .missing
-        } else if now >= takeableAt {
+        } else if now >= acquirableAt {
             tick.expired = heartbeat
         }
     }
@@ -117,7 +117,7 @@ struct Lease {
         isMine = false
         holder = leader
         epoch = heartbeat.epoch
-        leadsUntil = takeableAt
+        leadsUntil = acquirableAt
     }
 
     mutating func releaseWasSent() {
@@ -140,7 +140,7 @@ struct Lease {
 
     /// Records whether a call reached WeChat.
     /// - Returns: whether another node should try instead.
-    mutating func noteContact(_ contact: Contact, at now: Instant) -> Bool {
+    mutating func recordContact(_ contact: Contact, at now: Instant) -> Bool {
         guard contact != .untried else { return false }
         failedCalls = contact == .failed ? failedCalls + 1 : 0
 
@@ -155,7 +155,7 @@ struct Lease {
 
     private func endOfPreviousTerm(at takeover: Instant) -> Notice.TermEnd {
         guard hasSeenTerm else { return .unknown }
-        return takeover >= takeableAt ? .expired : .released
+        return takeover >= acquirableAt ? .expired : .released
     }
 
     /// Restarts the lease's expiry timer if the heartbeat shows that its holder is alive.
@@ -163,9 +163,9 @@ struct Lease {
         guard reply.heartbeat != heartbeat else { return }
         heartbeat = reply.heartbeat
 
-        let isFirstHeartbeat = takeableAt == .never
+        let isFirstHeartbeat = acquirableAt == .never
         if isFirstHeartbeat || !Self.isReplay(reply) {
-            takeableAt = context.now + context.schedule.ttl
+            acquirableAt = context.now + context.schedule.ttl
         }
     }
 

@@ -100,7 +100,7 @@ struct Waiters {
     }
 
     /// Handles the leader's response, which is nil if there was none.
-    mutating func forwarded(_ forward: Forward, _ response: RefreshResponse?, _ context: inout NodeContext) {
+    mutating func handleResponse(to forward: Forward, _ response: RefreshResponse?, _ context: inout NodeContext) {
         guard let index = groups.firstIndex(where: { $0.forward == forward }) else { return }
         if let response, response.isFinal {
             close(index, with: response, &context)

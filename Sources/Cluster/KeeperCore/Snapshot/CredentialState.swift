@@ -6,10 +6,10 @@ package struct CredentialState: Equatable, Sendable {
     package enum Trust: Equatable, Sendable {
         /// It works until it expires.
         case trusted
-        /// A call may have replaced it, so it is only guaranteed to work until `promisedUntil`.
+        /// A call may have replaced it, so it is only guaranteed to work until `guaranteedUntil`.
         ///
         /// Every rotating call briefly puts the token in doubt, so operators see the doubt only after `shownAt`.
-        case inDoubt(promisedUntil: Instant, shownAt: Instant)
+        case inDoubt(guaranteedUntil: Instant, shownAt: Instant)
         /// WeChat has rejected it.
         ///
         /// It is normally still served, in case that verdict was wrong.
@@ -20,7 +20,7 @@ package struct CredentialState: Equatable, Sendable {
     /// The newest known credential, which may have expired.
     package var credential: Credential?
     /// Whether `credential` is nil because the only known one belongs to a different account than the configured one.
-    package var isOfAnotherAccount = false
+    package var belongsToDifferentAccount = false
     package var trust = Trust.trusted
     /// Why the last call failed.
     package var lastFailure: FetchFailure?
@@ -73,7 +73,7 @@ package struct CredentialState: Equatable, Sendable {
         // A dead token together with a wrong AppSecret means that the secret was reset, so give callers that error.
         if trust == .dead, lastFailure?.weChatError?.kind == .wrongSecret { return nil }
 
-        let timeLeft = promisedTimeLeft(of: credential, at: now)
+        let timeLeft = guaranteedTimeLeft(of: credential, at: now)
         guard timeLeft > .zero else { return Reading(credential: credential, expiresIn: 1, isStale: true) }
 
         let minSeconds: Int64 = trust == .trusted ? 0 : 1
@@ -97,10 +97,10 @@ package struct CredentialState: Equatable, Sendable {
         return isStoreUnavailable ? Schedule.weComGrace + Schedule.responseWait : Schedule.weComGrace
     }
 
-    private func promisedTimeLeft(of credential: Credential, at now: Instant) -> Duration {
+    private func guaranteedTimeLeft(of credential: Credential, at now: Instant) -> Duration {
         switch trust {
         case .trusted: (credential.expiresAt - now).atLeastZero
-        case .inDoubt(let promisedUntil, _): (min(promisedUntil, credential.expiresAt) - now).atLeastZero
+        case .inDoubt(let guaranteedUntil, _): (min(guaranteedUntil, credential.expiresAt) - now).atLeastZero
         case .dead: .zero
         }
     }
@@ -141,13 +141,13 @@ package struct CredentialState: Equatable, Sendable {
         if !works(at: now) {
             alarms.append(.noToken(id, waitsForRedis ? FetchFailure(.needsStore) : reasonForNoToken))
         } else if let credential, waitsForRedis {
-            alarms.append(.classicExpiring(id, timeLeft: promisedTimeLeft(of: credential, at: now)))
+            alarms.append(.classicExpiring(id, timeLeft: guaranteedTimeLeft(of: credential, at: now)))
         }
 
         if let lastFailure {
             alarms.append(isStopped ? .stopped(id, lastFailure) : .failing(id, lastFailure))
         }
-        if let lastEarlyDeath, now - lastEarlyDeath < Schedule.earlyDeathMemory {
+        if let lastEarlyDeath, now - lastEarlyDeath < Schedule.earlyDeathRetention {
             alarms.append(.externalRotation(id, isSingleNode: isSingleNode))
         }
         return alarms
@@ -155,7 +155,7 @@ package struct CredentialState: Equatable, Sendable {
 
     private var reasonForNoToken: FetchFailure? {
         if let lastFailure { return lastFailure }
-        return isOfAnotherAccount ? FetchFailure(.otherAccount) : nil
+        return belongsToDifferentAccount ? FetchFailure(.otherAccount) : nil
     }
 
     private func showsDoubt(at now: Instant) -> Bool {

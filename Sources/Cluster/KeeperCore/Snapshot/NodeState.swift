@@ -71,7 +71,7 @@ package struct NodeState: Sendable {
     // MARK: Stepping down
 
     /// Why this node cannot step down, or nil if it can.
-    package func rejectionToStepDown(at now: Instant) -> StepDownOutcome? {
+    package func stepDownRejection(at now: Instant) -> StepDownOutcome? {
         guard isLeader(at: now) else { return .notLeader(leader(at: now)) }
         return peers.isEmpty ? .noPeer : nil
     }
@@ -103,8 +103,8 @@ package struct NodeState: Sendable {
     /// The list was read before our tick was applied, so it may omit this process or show it as missing.
     mutating func update(members listed: [SeenMember]) {
         members = listed
-        let showsUsAlive = listed.contains { $0.member.incarnation == me.incarnation && !$0.isMissing }
-        if showsUsAlive { return }
+        let isListedAsAlive = listed.contains { $0.member.incarnation == me.incarnation && !$0.isMissing }
+        if isListedAsAlive { return }
 
         let name = me.name
         members.removeAll { $0.member.name == name }

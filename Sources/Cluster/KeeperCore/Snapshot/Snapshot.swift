@@ -146,7 +146,7 @@ package struct Snapshot: Sendable {
             case .stuck: now - node.lastEventAt >= Schedule.stuckAfter
             case .starting: node.confirmedAt == nil && (credentials.isEmpty || awaitsAnyToken(at: now))
             case .awaitingTokens: node.awaitsLeader && awaitsAnyToken(at: now)
-            case .noValidToken: lacksEveryToken(at: now)
+            case .noValidToken: hasNoValidToken(at: now)
             case .outOfSync: credentials.values.contains(where: \.isOutOfSync)
             }
         }
@@ -155,7 +155,7 @@ package struct Snapshot: Sendable {
     /// Whether the node has apps but no valid token.
     ///
     /// A node without apps is ready, because the load balancer must let through the request that adds the first app.
-    private func lacksEveryToken(at now: Instant) -> Bool {
+    private func hasNoValidToken(at now: Instant) -> Bool {
         let hasToken = credentials.values.contains { !$0.id.isTicket && $0.isValid(at: now) }
         return !hasToken && !credentials.isEmpty
     }

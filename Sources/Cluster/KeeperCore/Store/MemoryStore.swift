@@ -123,14 +123,14 @@ package struct MemoryStore: Sendable {
     private mutating func write(_ record: Record?, to id: CredentialID, at time: Instant) -> Outcome {
         if let record {
             records[id] = record
-            noteChange(of: id, at: time)
+            recordChange(of: id, at: time)
         }
         var reply = StoreReply(server: server, time: time)
         reply.records = [records[id]]
         return Outcome(reply: reply, hasChanged: record != nil)
     }
 
-    private mutating func noteChange(of id: CredentialID, at time: Instant) {
+    private mutating func recordChange(of id: CredentialID, at time: Instant) {
         // Positions are based on the clock, so that they keep increasing after the store is emptied.
         let lastPosition = changes.last?.position ?? 0
         let position = max(UInt64(time.sinceOrigin.milliseconds) * 1000, lastPosition + 1)
@@ -144,7 +144,7 @@ package struct MemoryStore: Sendable {
     // MARK: The lease and the list of nodes
 
     private mutating func perform(_ tick: Tick, at time: Instant) -> Outcome {
-        var hasChangedHands = false
+        var hasHolderChanged = false
         if lease.holder?.incarnation == tick.member.incarnation {
             lease.heartbeat.beat += 1
             lease.holder = tick.member
@@ -153,12 +153,12 @@ package struct MemoryStore: Sendable {
             let previousEpoch = max(lease.heartbeat.epoch, tick.highestEpoch, Epoch(time.sinceOrigin.wholeSeconds))
             lease.heartbeat = Heartbeat(epoch: previousEpoch + 1, beat: 1)
             lease.holder = tick.member
-            hasChangedHands = true
+            hasHolderChanged = true
         }
 
         let reply = reply(to: tick, at: time)
         register(tick, at: time)
-        return Outcome(reply: reply, hasChanged: hasChangedHands)
+        return Outcome(reply: reply, hasChanged: hasHolderChanged)
     }
 
     private func mayTakeLease(_ tick: Tick) -> Bool {

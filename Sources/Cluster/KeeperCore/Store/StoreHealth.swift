@@ -49,7 +49,7 @@ struct StoreHealth {
         }
         rejection = newRejection
         writeRejection = newRejection
-        writeRejectionEnd = context.now + Schedule.writeRejectionMemory
+        writeRejectionEnd = context.now + Schedule.writeRejectionRetention
     }
 
     private func recentWriteRejection(at now: Instant) -> StoreRejection? {

@@ -5,7 +5,7 @@ package struct MirrorKey: Hashable, Sendable {
         /// The token as a JSON string.
         case quotedToken
         /// The token's expiry minus a margin, in Unix seconds.
-        case end(lessSeconds: Int)
+        case end(marginSeconds: Int)
     }
 
     /// The full name; no prefix is added.

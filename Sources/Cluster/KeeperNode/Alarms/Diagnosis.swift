@@ -19,7 +19,7 @@ package struct ClusterProblem: Hashable, Codable, Sendable {
 /// node serves it, but omits those that are only a consequence of another.
 package struct Diagnosis: Sendable {
     /// The other reasons not to be ready show as alarms about the store or the apps.
-    private static let reasonsOfTheNodeItself: Set<NodeHealth.ReasonNotReady> = [.draining, .stuck, .outOfSync]
+    private static let nodeLevelReasons: Set<NodeHealth.ReasonNotReady> = [.draining, .stuck, .outOfSync]
 
     package let snapshot: Snapshot
     package let now: Instant
@@ -61,12 +61,12 @@ package struct Diagnosis: Sendable {
     ///
     /// - Parameter status: The status of `snapshot` at `now`.
     package func problems(in status: NodeStatus) -> [ClusterProblem] {
-        let reasons = status.health.reasonsNotReady.filter(Self.reasonsOfTheNodeItself.contains)
+        let reasons = status.health.reasonsNotReady.filter(Self.nodeLevelReasons.contains)
         var problems = reasons.map { ClusterProblem(message: $0.message) }
 
-        let coreAlarms = coreAlarmsOfAllNodes(status)
+        let coreAlarms = allCoreAlarms(status)
         problems += AlarmGroup.groups(of: coreAlarms.leastTimeLeftFirst).map(ClusterProblem.init)
-        problems += postedProblemsOfAllNodes
+        problems += allPostedProblems
 
         let uncertain = status.credentials.filter { $0.condition == .inDoubt }
         if !uncertain.isEmpty {
@@ -74,14 +74,14 @@ package struct Diagnosis: Sendable {
         }
 
         // Report that a node cannot reach WeChat only if no alarm gives a more specific cause.
-        if !coreAlarms.contains(where: \.namesItsCause) {
+        if !coreAlarms.contains(where: \.hasKnownCause) {
             let cutOff = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
             problems += cutOff.map { ClusterProblem(message: .nodeCannotReachWeChat($0.member.name)) }
         }
         return problems.sorted { $0.message.severity > $1.message.severity }
     }
 
-    private func coreAlarmsOfAllNodes(_ status: NodeStatus) -> [ClusterAlarm] {
+    private func allCoreAlarms(_ status: NodeStatus) -> [ClusterAlarm] {
         var alarms = addressRejections + status.alarms
         if !reportsOnApps {
             alarms += snapshot.clusterAlarms(at: now)
@@ -98,7 +98,7 @@ package struct Diagnosis: Sendable {
     }
 
     /// Several nodes may report the same problem, and a later version may send a form that does not decode.
-    private var postedProblemsOfAllNodes: [ClusterProblem] {
+    private var allPostedProblems: [ClusterProblem] {
         let local = (posted.own + posted.shared).map(ClusterProblem.init)
         let encoded = snapshot.node.peers.flatMap(\.problems)
         let remote = encoded.compactMap { try? JSON.decode(ClusterProblem.self, from: Array($0.utf8)) }
@@ -113,12 +113,12 @@ extension ClusterProblem {
     }
 
     init(_ group: AlarmGroup) {
-        self.init(message: group.representative.withoutDetailsOfTheCall.message, credentialIDs: group.credentialIDs)
+        self.init(message: group.representative.withoutCallDetails.message, credentialIDs: group.credentialIDs)
     }
 }
 
 extension ClusterAlarm {
-    fileprivate var namesItsCause: Bool {
+    fileprivate var hasKnownCause: Bool {
         switch self {
         case .noToken(_, let failure): failure != nil
         case .storeUnreachable(let cause): cause != nil
@@ -130,7 +130,7 @@ extension ClusterAlarm {
     /// The alarm without WeChat's rid and libcurl's error text, which would crowd the headline.
     ///
     /// The history has both.
-    fileprivate var withoutDetailsOfTheCall: ClusterAlarm {
+    fileprivate var withoutCallDetails: ClusterAlarm {
         if var error = failure?.weChatError {
             error.requestID = nil
             return replacingFailure(with: FetchFailure(rejectedWith: error))

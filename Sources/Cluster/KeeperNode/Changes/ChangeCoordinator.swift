@@ -35,7 +35,7 @@ struct ChangeCoordinator: Sendable {
         do {
             let commit = try await registrar.commit(request)
             record(commit.change.summary, by: request.author, isConfirmed: true)
-            return ChangeReceipt(commit: commit, pending: await peersLacking(commit.change))
+            return ChangeReceipt(commit: commit, pending: await pendingPeers(commit.change))
         } catch {
             if case .unconfirmed(let summary) = error {
                 record(summary, by: request.author, isConfirmed: false)
@@ -72,14 +72,14 @@ struct ChangeCoordinator: Sendable {
     /// The peers that have not confirmed the change.
     ///
     /// A change's entries reach a node together, so it is enough to ask about one of them.
-    private func peersLacking(_ change: Change) async -> [NodeName] {
+    private func pendingPeers(_ change: Change) async -> [NodeName] {
         guard let header = change.entries.last?.header else { return [] }
         let node = await stateAfterNextTick()
         return await withTaskGroup(of: NodeName?.self) { group in
             for other in node.members where other.member.name != node.me.name {
                 group.addTask {
-                    let isCovered = await withTimeout(Self.peerTimeout) { await covers(other, with: header) }
-                    return isCovered == true ? nil : other.member.name
+                    let isSettled = await withTimeout(Self.peerTimeout) { await isUpToDateOrDown(other, for: header) }
+                    return isSettled == true ? nil : other.member.name
                 }
             }
 
@@ -105,7 +105,7 @@ struct ChangeCoordinator: Sendable {
     /// Whether the node has applied the change or is known to be down.
     ///
     /// A node that is missing in the store may only be cut off from the store, and still accept a revoked key.
-    private func covers(_ other: SeenMember, with header: RegistryEntry.Header) async -> Bool {
+    private func isUpToDateOrDown(_ other: SeenMember, for header: RegistryEntry.Header) async -> Bool {
         if await peers.hasApplied(header, at: other.member, timeout: Self.peerTimeout) { return true }
         guard other.isMissing else { return false }
         return await peers.isDown(other.member, timeout: Self.peerTimeout)

@@ -14,7 +14,7 @@ struct ActionPerformer: Sendable {
     let fingerprints: Keyring
     let inventories: InventoryMonitor
     let alarms: NodeAlarms
-    let facts: ProcessDetails
+    let processDetails: ProcessDetails
     let schedule: Schedule
     let clock: NodeClock
     /// Throttled, because during a store outage a node may keep asking a dead leader for a whole day.
@@ -50,19 +50,19 @@ struct ActionPerformer: Sendable {
         guard case .tick(var tick) = command else { return command }
         tick.member.inventoryDigest = inventories.digest
         tick.member.problems = alarms.forHeartbeat
-        facts.fillIn(&tick.member)
+        processDetails.fillIn(&tick.member)
         return .tick(tick)
     }
 
     private func fetch(_ call: Action.Call) async -> CallOutcome {
-        guard let app = app(call.credentialID.app, ifStillOf: call.account) else {
+        guard let app = app(call.credentialID.app, expectingAccount: call.account) else {
             return .notSent(FetchFailure(.appRemoved))
         }
         return await weChat.fetch(app, call.kind, before: clock.deadline(at: call.deadline))
     }
 
     private func check(_ probe: Action.Probe) async -> ProbeOutcome {
-        guard let app = app(probe.credentialID.app, ifStillOf: probe.account) else {
+        guard let app = app(probe.credentialID.app, expectingAccount: probe.account) else {
             return .inconclusive(FetchFailure(.appRemoved))
         }
         return await weChat.probe(app, probe.token, before: clock.deadline(at: probe.deadline))
@@ -73,7 +73,7 @@ struct ActionPerformer: Sendable {
     /// A reload can happen between the core's plan and the call, for example while the store records the call. If we
     /// then called the new account, its token would be stored under the old one, and nodes that have not reloaded would
     /// serve it. A probe would send the old account's token to the new account's server.
-    private func app(_ id: AppID, ifStillOf plannedAccount: Fingerprint?) -> App? {
+    private func app(_ id: AppID, expectingAccount plannedAccount: Fingerprint?) -> App? {
         guard let app = directory[id] else { return nil }
         let account = app.spec.account { fingerprints.fingerprint(of: $0) }
         return account == plannedAccount ? app : nil

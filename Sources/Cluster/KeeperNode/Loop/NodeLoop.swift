@@ -108,13 +108,13 @@ struct NodeLoop: Sendable {
         mirrors.update(changedApps)
 
         for action in actions {
-            carryOut(action, decidedAt: now, in: &group)
+            dispatch(action, decidedAt: now, in: &group)
         }
         notifyObservers()
         setTimer(to: node.nextWakeUp)
     }
 
-    private mutating func carryOut(_ action: Action, decidedAt now: Instant, in group: inout DiscardingTaskGroup) {
+    private mutating func dispatch(_ action: Action, decidedAt now: Instant, in group: inout DiscardingTaskGroup) {
         switch action {
         case .send, .call, .probe, .forward:
             group.addTask { [performer, reporter, clock, inbox] in

@@ -12,7 +12,7 @@ import Threads
 /// the background work.
 package final class RedisStore: Store {
     /// What `INFO` said on one connection.
-    private struct Review {
+    private struct CachedInfo {
         let info: ServerInfo
         let connectionID: UInt64
         let expiry: ContinuousClock.Instant
@@ -141,8 +141,8 @@ package final class RedisStore: Store {
         await withDiscardingTaskGroup { group in
             group.addTask(executorPreference: RedisActor.thread) { await self.keepSubscribed() }
             group.addTask(executorPreference: RedisActor.thread) { await self.followMaster() }
-            group.addTask(executorPreference: RedisActor.thread) { await self.reviewServer() }
-            group.addTask(executorPreference: RedisActor.thread) { await self.keepBudget() }
+            group.addTask(executorPreference: RedisActor.thread) { await self.monitorServer() }
+            group.addTask(executorPreference: RedisActor.thread) { await self.enforceBudget() }
 
             // Commands ignore cancellation, so close their connections to make the tasks above end immediately.
             await Task.waitForCancellation()
@@ -179,24 +179,24 @@ package final class RedisStore: Store {
     }
 
     /// Logs which server we talk to, and reads its settings for each new connection and every `reviewPeriod`.
-    private func reviewServer() async {
-        var review: Review?
+    private func monitorServer() async {
+        var cached: CachedInfo?
         repeat {
             guard let connection = try? await runner.master.mainLink.connection() else { continue }
             logger.log(.redisConnected(address: Self.displayAddress(of: connection)), on: .address)
 
-            let isReviewDue = review?.isCurrent(for: connection) != true
-            if isReviewDue, let info = try? await runner.serverInfo() {
-                review = Review(info: info, connectionID: connection.id, expiry: .now + reviewPeriod)
+            let isRefreshDue = cached?.isCurrent(for: connection) != true
+            if isRefreshDue, let info = try? await runner.serverInfo() {
+                cached = CachedInfo(info: info, connectionID: connection.id, expiry: .now + reviewPeriod)
             }
 
             // Evaluate the settings in every round, because adding the first mirror can make them risky.
-            logger.log(review?.info.warning(hasMirrors: runner.hasMirrors), on: .settings)
+            logger.log(cached?.info.warning(hasMirrors: runner.hasMirrors), on: .settings)
         } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
     }
 
     /// Keeps the budget within `maxmemory`.
-    private func keepBudget() async {
+    private func enforceBudget() async {
         repeat {
             if let memory = try? await runner.serverInfo(section: "memory").memory {
                 session.budget.record(memory)

@@ -20,7 +20,7 @@ final class ScriptRunner: Sendable {
     /// Nil without Sentinel.
     private let replicaWait: ReplicaWait?
     private let logger: TopicLogger
-    private let wasAskedToMirror = Atomic(false)
+    private let hasMirrored = Atomic(false)
 
     init(
         scripts: Scripts,
@@ -129,21 +129,21 @@ final class ScriptRunner: Sendable {
 
     /// Whether it has ever had a mirror to write or to delete.
     var hasMirrors: Bool {
-        wasAskedToMirror.load(ordering: .relaxed)
+        hasMirrored.load(ordering: .relaxed)
     }
 
     func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(RedisError) {
         let entries = mirrors.flatMap(MirrorEntry.all)
         let obsoleteKeys = mirrors.filter { $0.token == nil }.flatMap(\.keys)
         if entries.isEmpty && obsoleteKeys.isEmpty { return }
-        wasAskedToMirror.store(true, ordering: .relaxed)
+        hasMirrored.store(true, ordering: .relaxed)
 
         let connection = try await backgroundLink.connection(before: deadline)
-        let damaged = try await damagedEntries(among: entries, on: connection, before: deadline)
+        let stale = try await staleEntries(among: entries, on: connection, before: deadline)
 
         // Send one command per key, so that a denied key does not block the others.
         let deletions = obsoleteKeys.map { ["UNLINK", $0.name] }
-        let writes = damaged.map(\.setCommand)
+        let writes = stale.map(\.setCommand)
         for reply in try await connection.pipeline(deletions + writes, before: deadline) {
             try reply.get()
         }
@@ -154,23 +154,23 @@ final class ScriptRunner: Sendable {
     /// Redis does the comparison, so an entry that is up to date needs neither a write nor a reply of its own. If
     /// Redis rejects the comparison of a batch, for example because one of its keys is denied, the whole batch
     /// counts as damaged.
-    private func damagedEntries(
+    private func staleEntries(
         among entries: [MirrorEntry],
         on connection: RedisConnection,
         before deadline: ContinuousClock.Instant
     ) async throws(RedisError) -> [MirrorEntry] {
-        var damaged: [MirrorEntry] = []
+        var stale: [MirrorEntry] = []
         for start in stride(from: 0, to: entries.count, by: Scripts.maxComparedKeys) {
             let batch = Array(entries[start...].prefix(Scripts.maxComparedKeys))
             do {
                 let reply = try await connection.run(scripts.compare(batch), before: deadline)
-                damaged += scripts.damagedEntries(among: batch, in: reply)
+                stale += scripts.staleEntries(among: batch, in: reply)
             } catch {
                 guard error.rejectionReason != nil else { throw error }
-                damaged += batch
+                stale += batch
             }
         }
-        return damaged
+        return stale
     }
 
     // MARK: Hints and settings

@@ -25,7 +25,7 @@ extension Message {
         )
     }
 
-    package static func stepDownGotNoResponse(cause: Message) -> Message {
+    package static func stepDownNoResponse(cause: Message) -> Message {
         Message(
             code: "step-down.no-response",
             severity: .info,

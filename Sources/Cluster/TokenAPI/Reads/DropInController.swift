@@ -19,7 +19,7 @@ package protocol PassProvider: Sendable {
     /// Returns the app whose tickets a pass or a key may read, or nil if `accessToken` is neither.
     ///
     /// - Throws: If the pass or key has expired or lacks the permission.
-    func app(openedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App?
+    func app(authorizedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App?
 }
 
 /// Emulates WeChat's token and ticket endpoints, so that an SDK needs only a different base URL.
@@ -185,7 +185,7 @@ struct DropInController: Sendable {
         for request: ReadRequest,
         parameters: RequestParameters
     ) throws(APIError) -> JSONResponse {
-        let app = try app(openedBy: parameters.require("access_token", errcode: 41_001), for: request)
+        let app = try app(authorizedBy: parameters.require("access_token", errcode: 41_001), for: request)
         request.requester.attribution.record(app: app)
         let reading: Reading
         do {
@@ -201,11 +201,11 @@ struct DropInController: Sendable {
     }
 
     /// Authorizes a ticket read, which needs one of our tokens, a pass, or a key with the `call` permission.
-    private func app(openedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App {
+    private func app(authorizedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App {
         let directory = request.requester.directory
         if let id = tokens.owner(of: Token(accessToken)), let app = directory.app(id: id.rawValue) { return app }
 
-        if let app = try passes.app(openedBy: accessToken, for: request) { return app }
+        if let app = try passes.app(authorizedBy: accessToken, for: request) { return app }
         // 40001 makes an SDK fetch another token.
         throw .weChat(40_001, .tokenUnknown)
     }

@@ -8,7 +8,7 @@ import Basics
 struct PageParameter {
     private static let prefix = "url=".utf8
     /// What every library escapes in a value: `#`, `%`, `&`, `+`, `;` and `=`.
-    private static let escapesOfEncoders = ["%23", "%25", "%26", "%2b", "%3b", "%3d"]
+    private static let standardEscapes = ["%23", "%25", "%26", "%2b", "%3b", "%3d"]
 
     /// The value is in lower case, because an escape may be written in either case.
     private let value: [UInt8]
@@ -28,7 +28,7 @@ struct PageParameter {
 
     /// Whether the value means different pages depending on whether it was encoded, and we cannot tell if it was.
     var isAmbiguous: Bool {
-        if wasSurelyEncoded { return false }
+        if isDefinitelyEncoded { return false }
 
         // In `url=https://s/p?id=1&type=jsapi`, the parameter `type` may be ours or the page's.
         let mayOwnNextParameter = contains("?") && !isLastParameter
@@ -37,11 +37,11 @@ struct PageParameter {
         return mayOwnNextParameter || mayOwnEscapes
     }
 
-    private var wasSurelyEncoded: Bool {
+    private var isDefinitelyEncoded: Bool {
         // No encoder leaves `=` unescaped, or escapes some slashes and not others.
         let hasMixedSlashes = contains("/") && contains("%2f")
-        let wasSurelyPasted = contains("=") || hasMixedSlashes
-        return !wasSurelyPasted && Self.escapesOfEncoders.contains(where: contains)
+        let isDefinitelyUnencoded = contains("=") || hasMixedSlashes
+        return !isDefinitelyUnencoded && Self.standardEscapes.contains(where: contains)
     }
 
     private var hasEscapes: Bool {

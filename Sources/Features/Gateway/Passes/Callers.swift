@@ -109,7 +109,7 @@ extension Callers: PassProvider {
         passes.issue(for: app, to: holder)
     }
 
-    package func app(openedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App? {
+    package func app(authorizedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App? {
         let directory = request.requester.directory
         let isPass = accessToken.utf8.starts(with: Pass.prefix.utf8)
         guard isPass || directory.holder(ofKey: accessToken)?.client.can(.call) == true else { return nil }

@@ -136,12 +136,12 @@ final class Upstream: Sendable {
                     apps.remove(app.id)
                 }
             }
-            tokens.noteAddressRejection(reply.rejection(for: app, token: token).failure, of: app.id)
+            tokens.recordAddressRejection(reply.rejection(for: app, token: token).failure, of: app.id)
         } else if reply.errcode == 0 {
             // Logins may be exempt from the allow-list, so a successful login proves nothing about other calls.
             let endsAlarm = !call.isLogin || alarmsRaisedByLogin.withLock { $0.contains(app.id) }
             if endsAlarm {
-                tokens.noteAddressRejection(nil, of: app.id)
+                tokens.recordAddressRejection(nil, of: app.id)
             }
         }
     }

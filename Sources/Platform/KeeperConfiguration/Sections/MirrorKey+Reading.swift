@@ -17,13 +17,13 @@ extension MirrorKey {
         func keys(of app: AppID) -> [MirrorKey] {
             switch self {
             case .seed:
-                [MirrorKey("WCH_access_token", .token), MirrorKey("WCH_expires_in", .end(lessSeconds: 120))]
+                [MirrorKey("WCH_access_token", .token), MirrorKey("WCH_expires_in", .end(marginSeconds: 120))]
             case .silenceper:
                 [MirrorKey("gowechat_officialaccount__access_token_\(app)", .token)]
             case .wechatpy:
                 [
                     MirrorKey("wechatpy:\(app)_access_token", .quotedToken),
-                    MirrorKey("wechatpy:\(app)_access_token_expires_at", .end(lessSeconds: 0)),
+                    MirrorKey("wechatpy:\(app)_access_token_expires_at", .end(marginSeconds: 0)),
                 ]
             case .wxJavaMiniProgram:
                 [MirrorKey("wa:access_token:\(app)", .token)]
@@ -77,7 +77,7 @@ extension MirrorKey {
             // Custom keys are allowed only in the file. Otherwise an admin could overwrite any key in a shared Redis.
             guard mirror.onlyInFile.isGiven else { return [] }
             let token = key(mirror.key("key").required, holding: .token)
-            let expiry = key(mirror.key("expires-key"), holding: .end(lessSeconds: 0))
+            let expiry = key(mirror.key("expires-key"), holding: .end(marginSeconds: 0))
             return [token, expiry].compactMap(\.self)
         }
         if isWeCom {

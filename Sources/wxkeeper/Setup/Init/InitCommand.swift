@@ -95,7 +95,7 @@ struct InitCommand: AsyncParsableCommand {
     /// If Redis is not up yet, this only prints a warning.
     private func isNameTaken(_ cluster: ClusterSettings) async -> Bool {
         do {
-            return try await RedisInspection(cluster, hasMirrors: false).clusterWithOtherSecret != nil
+            return try await RedisInspection(cluster, hasMirrors: false).clusterWithDifferentSecret != nil
         } catch {
             Terminal.warn("Redis: " + CommandError(inspection: error).message)
             return false

@@ -39,7 +39,10 @@ struct Liveness: Equatable {
     func trust(_ schedule: Schedule) -> CredentialState.Trust {
         if isDead { return .dead }
         guard let doubtSince else { return .trusted }
-        return .inDoubt(promisedUntil: doubtSince + schedule.usableOverlap, shownAt: doubtSince + schedule.callTimeout)
+        return .inDoubt(
+            guaranteedUntil: doubtSince + schedule.usableOverlap,
+            shownAt: doubtSince + schedule.callTimeout
+        )
     }
 
     // MARK: Doubt
@@ -49,7 +52,7 @@ struct Liveness: Equatable {
         doubtSince = doubtSince ?? moment
     }
 
-    mutating func noteUnstoredCall(from start: Instant, to end: Instant) {
+    mutating func recordUnstoredCall(from start: Instant, to end: Instant) {
         doubt(since: start)
         unstoredCallEnd = end
     }
@@ -66,7 +69,7 @@ struct Liveness: Equatable {
     }
 
     /// Clears the doubt, unless one of our own calls caused it.
-    mutating func clearDoubtUnlessOurs() {
+    mutating func clearExternalDoubt() {
         if !hasUnstoredCall {
             doubtSince = nil
         }
@@ -74,16 +77,16 @@ struct Liveness: Equatable {
 
     // MARK: Death
 
-    mutating func noteExplainedDeath() {
+    mutating func recordExplainedDeath() {
         death = .explained
     }
 
-    mutating func noteEarlyDeath(at moment: Instant) {
+    mutating func recordEarlyDeath(at moment: Instant) {
         death = .unexplained
         countEarlyDeath(at: moment)
     }
 
-    mutating func takeLeadersVerdict(isDead: Bool) {
+    mutating func adoptLeaderStatus(isDead: Bool) {
         death = isDead ? .explained : nil
     }
 

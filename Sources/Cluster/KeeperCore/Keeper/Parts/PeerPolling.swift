@@ -31,7 +31,7 @@ struct PeerPolling {
         // The leader may keep returning the same credential. Ask more often as the expiry approaches, so that there is
         // still time to fetch it ourselves if a request goes unanswered.
         let timeLeft = credential.expiresAt - leaderRespondedAt
-        let pause = min(schedule.pollPause(for: credential), timeLeft / Schedule.requestsInTimeLeft)
+        let pause = min(schedule.pollPause(for: credential), timeLeft / Schedule.pollsPerRemainingLifetime)
         let nextPoll = leaderRespondedAt + pause
 
         let renewal = max(schedule.dueTime(of: credential, jitter: jitter), nextPoll)
@@ -48,16 +48,16 @@ struct PeerPolling {
         notBefore = now + Schedule.retryPause
     }
 
-    mutating func leaderIsUnable(until time: Instant) {
+    mutating func markLeaderUnableToFetch(until time: Instant) {
         leaderUnableUntil = time
     }
 
-    mutating func leaderResponded(hasLeftUsWithoutCredential: Bool, _ context: NodeContext) {
+    mutating func leaderResponded(isCredentialMissing: Bool, _ context: NodeContext) {
         leaderRespondedAt = context.now
         isUrgent = false
 
         // With no credential to schedule by, we would otherwise ask four times a second until the failure ends.
-        if hasLeftUsWithoutCredential {
+        if isCredentialMissing {
             notBefore = context.now + max(Schedule.responseWait, context.checkRound)
         }
     }

@@ -41,7 +41,7 @@ struct Replication {
 
     var storedVersion: UInt64 { stored?.revision?.version ?? Record.emptyVersion }
 
-    var isKnownToBeUnmarked: Bool { stored?.isMarked == false }
+    var isRecordUnmarked: Bool { stored?.isMarked == false }
 
     /// Whether the record holds exactly this credential, or holds none if `credential` is nil.
     func holds(_ credential: Credential?) -> Bool {
@@ -67,21 +67,21 @@ struct Replication {
         callGuard.observe(record, at: now)
     }
 
-    mutating func noteWhetherBehind(_ ours: Credential?, at now: Instant) {
-        let lacksOurCredential = ours != nil && !holds(ours)
-        if lacksOurCredential {
+    mutating func updateBehindSince(_ ours: Credential?, at now: Instant) {
+        let isStoreBehind = ours != nil && !holds(ours)
+        if isStoreBehind {
             behindSince = behindSince ?? now
         } else {
             behindSince = nil
         }
     }
 
-    mutating func noteVersion(of credential: Credential?) {
+    mutating func recordVersion(of credential: Credential?) {
         highestVersion = max(highestVersion, Record.version(holding: credential))
     }
 
-    mutating func noteAdoption(of credential: Credential) {
-        noteVersion(of: credential)
+    mutating func recordAdoption(of credential: Credential) {
+        recordVersion(of: credential)
         if credential.isProvisional {
             // A provisional credential has no version, so it cannot be written back to the store.
             behindSince = nil

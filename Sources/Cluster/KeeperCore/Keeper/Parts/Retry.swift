@@ -17,9 +17,9 @@ struct Retry {
     /// | source | set by |
     /// |---|---|
     /// | our own last call | `backOff` |
-    /// | the leader's last call | `takeOverLeadersFailure` |
-    /// | a store that confirmed `begin` too late, or not at all | `announcementWasLate` |
-    /// | probes that keep failing | `probesKeepFailing` |
+    /// | the leader's last call | `adoptLeaderFailure` |
+    /// | a store that confirmed `begin` too late, or not at all | `recordLateAnnouncement` |
+    /// | probes that keep failing | `recordRepeatedProbeFailure` |
     private(set) var lastFailure: FetchFailure?
 
     /// The back-off after our own last call, if that failed.
@@ -42,7 +42,7 @@ struct Retry {
     var isFailing: Bool { lastFailure != nil }
 
     /// Whether the failure is a network problem, so that another node may have succeeded where we failed.
-    var showsWeChatOutOfReach: Bool { lastFailure?.contact == .failed }
+    var isWeChatUnreachable: Bool { lastFailure?.contact == .failed }
 
     // MARK: Our own calls
 
@@ -91,26 +91,26 @@ struct Retry {
 
     // MARK: Failures without a back-off
 
-    mutating func announcementWasLate() {
+    mutating func recordLateAnnouncement() {
         lastFailure = FetchFailure(.lateAnnouncement)
     }
 
     /// Records that the token cannot be checked, unless there is already a failure.
     ///
     /// A failed call is more important.
-    mutating func probesKeepFailing(with failure: FetchFailure?) {
+    mutating func recordRepeatedProbeFailure(with failure: FetchFailure?) {
         lastFailure = lastFailure ?? failure
     }
 
     /// Adopts the leader's failure, which is nil if it has none.
-    mutating func takeOverLeadersFailure(_ failure: FetchFailure?) {
+    mutating func adoptLeaderFailure(_ failure: FetchFailure?) {
         lastFailure = failure
     }
 
     /// Clears the failure because a probe has shown that the token works.
     ///
     /// Any back-off continues.
-    mutating func tokenProvedAlive() {
+    mutating func clearFailure() {
         lastFailure = nil
     }
 

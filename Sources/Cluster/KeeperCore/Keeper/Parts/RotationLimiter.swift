@@ -16,7 +16,7 @@ struct RotationLimiter {
 
     /// The earliest time for replacing a token that is dead or in doubt.
     func nextRepair(isDead: Bool) -> Instant {
-        let limit = isDead ? Schedule.maxDailyRepairsOfDead : Schedule.maxDailyRepairsInDoubt
+        let limit = isDead ? Schedule.maxDailyDeadTokenRepairs : Schedule.maxDailyInDoubtRepairs
         return repairs < limit ? spacedUntil : max(spacedUntil, periodEnd)
     }
 

@@ -1,7 +1,7 @@
 /// Schedules the checks of whether a token still works, and keeps their latest results.
 struct Watch {
     /// The result of probing a token that a caller reported, unless the token was dead.
-    struct Verdict {
+    struct CachedResult {
         /// Until this time the verdict applies to all reports of the token, so that callers cannot use up
         /// the probe quota.
         var until: Instant
@@ -31,18 +31,18 @@ struct Watch {
     /// The number of consecutive failed probes.
     private(set) var failedProbes = 0
     private(set) var lastProbeFailure: ProbeFailure?
-    private(set) var verdict: Verdict?
+    private(set) var cachedResult: CachedResult?
 
     mutating func requestExtraCheck(at time: Instant, _ schedule: Schedule) {
         // Frequent changes of leader must not cause a flood of probes.
-        let earliest = lastProbeEnd.map { $0 + schedule.closeWatch } ?? .origin
+        let earliest = lastProbeEnd.map { $0 + schedule.fastCheckInterval } ?? .origin
         nextExtraCheck = min(nextExtraCheck, max(time, earliest))
         nextRoutineCheck = max(nextRoutineCheck, nextExtraCheck)
         failedProbes = 0
     }
 
     /// Schedules a probe for when a call that got no response is definitely over, however recent the last probe was.
-    mutating func callMayHaveEndedToken(at now: Instant) {
+    mutating func scheduleCheckAfterLostResponse(at now: Instant) {
         nextExtraCheck = now + Schedule.lateness
     }
 
@@ -60,10 +60,10 @@ struct Watch {
         nextRoutineCheck = context.nextWatch
     }
 
-    mutating func probeEnded(_ outcome: ProbeOutcome, watchesClosely: Bool, _ context: NodeContext) {
+    mutating func probeEnded(_ outcome: ProbeOutcome, usesFastChecks: Bool, _ context: NodeContext) {
         lastProbeEnd = context.now
         nextRoutineCheck = context.nextWatch
-        nextExtraCheck = watchesClosely ? context.nextCloseWatch : .never
+        nextExtraCheck = usesFastChecks ? context.nextFastCheck : .never
 
         switch outcome {
         case .alive, .dead:
@@ -77,17 +77,17 @@ struct Watch {
         }
     }
 
-    mutating func noteVerdict(failure: FetchFailure?, at now: Instant) {
-        verdict = Verdict(until: now + Schedule.verdictTTL, failure: failure)
+    mutating func cacheProbeResult(failure: FetchFailure?, at now: Instant) {
+        cachedResult = CachedResult(until: now + Schedule.probeResultTTL, failure: failure)
     }
 
-    mutating func clearVerdict() {
-        verdict = nil
+    mutating func clearCachedResult() {
+        cachedResult = nil
     }
 
     mutating func tokenWasReplaced(_ context: NodeContext) {
         nextRoutineCheck = context.nextWatch
         failedProbes = 0
-        verdict = nil
+        cachedResult = nil
     }
 }

@@ -106,7 +106,7 @@ struct RedisCheck {
     }
 
     /// Looks in the cluster's real keys for a value that our secret cannot decrypt, and returns nil if there is none.
-    func findClusterWithOtherSecret() async throws(RedisError) -> RedisInspection.ClusterState? {
+    func findClusterWithDifferentSecret() async throws(RedisError) -> RedisInspection.ClusterState? {
         let redis = try await connection()
         let lease = try await redis.send(["HMGET", clusterScripts.keys.lease, "holder", "member"], before: deadline)
         let holder = lease[0].text

@@ -29,7 +29,7 @@ package struct RedisInspection: Sendable {
     /// Settings that should be changed.
     package private(set) var warnings: [Message] = []
     /// Set if a cluster of the same name uses another secret.
-    package private(set) var clusterWithOtherSecret: ClusterState?
+    package private(set) var clusterWithDifferentSecret: ClusterState?
 
     /// Runs every script as a node would, with a timeout of `patience` for each.
     package init(
@@ -37,14 +37,14 @@ package struct RedisInspection: Sendable {
         route: RedisRoute,
         keyring: Keyring,
         hasMirrors: Bool,
-        patience: Duration
+        timeout: Duration
     ) async throws(Failure) {
-        let trial = RedisCheck(cluster: cluster, route: route, keyring: keyring, timeout: patience)
+        let check = RedisCheck(cluster: cluster, route: route, keyring: keyring, timeout: timeout)
 
         var failure: Failure?
         do {
-            if try await trial.runProtocol() == .replicated {
-                try await inspectTheRest(in: trial, hasMirrors: hasMirrors)
+            if try await check.runProtocol() == .replicated {
+                try await runRemainingChecks(in: check, hasMirrors: hasMirrors)
             } else {
                 failure = Failure(error: .rejected(.redis(.notReplicated)), reply: nil)
             }
@@ -53,34 +53,34 @@ package struct RedisInspection: Sendable {
         }
 
         do {
-            try await trial.removeKeys()
+            try await check.removeKeys()
         } catch {
             failure = failure ?? Failure(error, on: route)
         }
-        await trial.runner.close()
+        await check.runner.close()
 
         if let failure { throw failure }
     }
 
-    private mutating func inspectTheRest(in trial: RedisCheck, hasMirrors: Bool) async throws(RedisError) {
-        try await trial.runHistory()
-        try await trial.runRegistry()
-        try await trial.runRepairs()
+    private mutating func runRemainingChecks(in check: RedisCheck, hasMirrors: Bool) async throws(RedisError) {
+        try await check.runHistory()
+        try await check.runRegistry()
+        try await check.runRepairs()
         if hasMirrors {
-            try await trial.runMirror()
+            try await check.runMirror()
         }
 
-        let info = try await trial.runner.serverInfo()
+        let info = try await check.runner.serverInfo()
         version = info.version
-        address = try await trial.connection().endpoint.address
+        address = try await check.connection().endpoint.address
 
         if let warning = info.warning(hasMirrors: hasMirrors) {
             warnings.append(warning)
         }
-        if await trial.isSubscriptionDenied() {
+        if await check.isSubscriptionDenied() {
             warnings.append(.redisWithoutSubscribe)
         }
-        clusterWithOtherSecret = try await trial.findClusterWithOtherSecret()
+        clusterWithDifferentSecret = try await check.findClusterWithDifferentSecret()
     }
 }
 

@@ -220,15 +220,15 @@ final class Scripts: Sendable {
     /// The entries that the reply to `compare` does not confirm.
     ///
     /// The reply has one digit per entry, which is 1 if the entry is up to date.
-    func damagedEntries(among entries: [MirrorEntry], in reply: ScriptReply) -> [MirrorEntry] {
+    func staleEntries(among entries: [MirrorEntry], in reply: ScriptReply) -> [MirrorEntry] {
         let digits = reply.result.text.utf8
         guard digits.count == entries.count else { return entries }
 
-        var damaged: [MirrorEntry] = []
+        var stale: [MirrorEntry] = []
         for (entry, digit) in zip(entries, digits) where digit != UInt8(ascii: "1") {
-            damaged.append(entry)
+            stale.append(entry)
         }
-        return damaged
+        return stale
     }
 
     // MARK: Arguments
