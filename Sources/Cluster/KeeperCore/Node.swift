@@ -202,7 +202,7 @@ package struct Node: Sendable {
         state.me.appsDigest = Self.digest(of: specs)
     }
 
-    /// A checksum that uses the steps of FNV-1a (RFC 9923), starting from zero.
+    /// Computes an FNV-1a checksum (RFC 9923) with an offset basis of zero.
     ///
     /// It detects accidental differences, and is not cryptographic.
     private static func digest(of specs: [CredentialSpec]) -> UInt64 {
@@ -217,7 +217,7 @@ package struct Node: Sendable {
 
     // MARK: WeChat's responses
 
-    /// Adds what only this node knows to an error from WeChat.
+    /// Adds this node's context to a WeChat error.
     private func interpret(_ outcome: CallOutcome, of id: CredentialID) -> CallOutcome {
         guard case .rejected(var rejection) = outcome else { return outcome }
         rejection.failure = rejection.failure.naming(state.me.name)
@@ -264,7 +264,7 @@ package struct Node: Sendable {
         }
     }
 
-    /// Hands over for secrets that WeChat rejected earlier.
+    /// Hands the lease over if WeChat rejected one of our secrets earlier.
     ///
     /// The rejection may have happened before the other node got its new secret, or during a store outage.
     private mutating func handOverIfAnySecretIsRejected() {
@@ -294,8 +294,8 @@ package struct Node: Sendable {
         guard let policy = credentials[forward.request.credentialID]?.policy else { return }
         credentials.handleResponse(to: forward, response, &context)
 
-        // Any node can respond to a lookup, and a follower to some reports of a classic token. Such a response does not
-        // show that the node is fetching.
+        // Any node can answer a lookup, and a follower can answer some reports about a classic token. Those responses
+        // do not prove that the sender is fetching.
         let provesSenderIsFetching = forward.request.reason != .lookup && !policy.fetchRotates
         let isFromLeader = forward.node.incarnation == context.lastLeader?.incarnation
         if provesSenderIsFetching, isFromLeader, response?.isFinal == true {
@@ -304,7 +304,7 @@ package struct Node: Sendable {
         }
     }
 
-    /// Keeps asking an unresponsive leader for one credential, so that this node stops fetching when it recovers.
+    /// Keeps polling an unresponsive leader, so that this node can stop fetching once the leader recovers.
     private mutating func retrySilentLeader() {
         guard let leader = context.otherLastLeader, !context.situation.canAskLeader else { return }
         guard context.now >= nextLeaderRetry else { return }

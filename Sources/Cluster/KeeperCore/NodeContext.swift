@@ -20,7 +20,7 @@ struct NodeContext {
     var leaseEnd = Instant.origin
     /// See `NodeState.peers`.
     var peers: [Member] = []
-    /// When we sent the first request since the last leader's most recent response.
+    /// When we sent the oldest request that the last leader has not responded to.
     var unansweredSince: Instant?
     /// The number of callers waiting for a response, across all credentials.
     ///
@@ -45,7 +45,7 @@ struct NodeContext {
     /// When a token that was checked just now is due for its next routine check.
     var nextWatch: Instant { schedule.watch == .zero ? .never : now + max(schedule.watch, checkRound) }
 
-    /// Like `nextWatch`, but for the more frequent checks of an isolated node.
+    /// Like `nextWatch`, but with the shorter interval that an isolated node uses.
     var nextFastCheck: Instant { now + max(schedule.fastCheckInterval, checkRound) }
 
     func storeTime(at moment: Instant) -> Instant? { knowsStoreOffset ? moment + storeOffset : nil }
@@ -63,7 +63,9 @@ struct NodeContext {
         return forward
     }
 
-    /// Starts the timeout after which this node fetches by itself, unless it is already running.
+    /// Starts the timeout for the leader's response, unless it is already running.
+    ///
+    /// When it expires, this node starts fetching by itself.
     mutating func awaitLeader() {
         unansweredSince = unansweredSince ?? now
     }

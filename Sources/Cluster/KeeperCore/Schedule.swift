@@ -1,6 +1,6 @@
 import Basics
 
-/// All timings and limits of the core.
+/// The core's timings and limits.
 ///
 /// Four are configurable, and the rest are derived from them or fixed. The figures in these comments assume the
 /// defaults and tokens that live for two hours. Most of them scale down with `overlap` or the token's lifetime, so that
@@ -13,7 +13,7 @@ package struct Schedule: Equatable, Sendable {
 
     /// How long the lease must show the same heartbeat before another node takes it (`lease.ttl`).
     package let ttl: Duration
-    /// The timeout of a call to WeChat (`wechat.timeout`).
+    /// The timeout for calls to WeChat (`wechat.timeout`).
     package let callTimeout: Duration
     /// How long WeChat keeps the previous token alive (`wechat.overlap`).
     package let overlap: Duration
@@ -22,9 +22,9 @@ package struct Schedule: Equatable, Sendable {
     /// Zero disables the routine check.
     package let watch: Duration
 
-    /// The timeout of a store command: 0.5 s, or up to 1 s with a long lease.
+    /// The timeout for store commands: 0.5 s, or up to 1 s with a long lease.
     package let commandTimeout: Duration
-    /// W: a call is over this long after it was announced, on any node's clock (5.8 s).
+    /// W, the maximum time from a call's announcement to its end, on any node's clock (5.8 s).
     package let callWindow: Duration
     /// A node that has not reached the store for this long checks its classic tokens itself (210 s).
     package let isolatedAfter: Duration
@@ -32,7 +32,7 @@ package struct Schedule: Equatable, Sendable {
     /// A rule that the simulation disables, to show that the protocol fails without it.
     package var omittedRule: Rule?
 
-    /// Derives all other values.
+    /// Creates a schedule from the four configurable values.
     ///
     /// `ttl` and `callTimeout` must be within their allowed ranges.
     package init(
@@ -62,7 +62,7 @@ package struct Schedule: Equatable, Sendable {
     ///
     /// It does not depend on `ttl`, so that a node with a long lease does not look dead to one with a short lease.
     static let tickPeriod = Duration.milliseconds(350)
-    /// `Member.tickedAt` advances in these steps.
+    /// The granularity of `Member.tickedAt`.
     static let stampPeriod = Duration.seconds(5)
     /// A heartbeat is a replay if its holder's `tickedAt` is older than this.
     static let maxStampAge = stampPeriod * 3
@@ -70,7 +70,7 @@ package struct Schedule: Equatable, Sendable {
     static let stepDownCooldown = Duration.seconds(3)
     /// A leader resigns after this many calls in a row that did not reach WeChat.
     static let failuresBeforeResigning = 3
-    /// How long it then leaves the lease to other nodes.
+    /// How long a node that failed to reach WeChat lets other nodes take the lease first.
     static let ineligiblePeriod = Duration.seconds(120)
 
     /// A node that has not ticked for this long counts as missing.
@@ -105,9 +105,9 @@ package struct Schedule: Equatable, Sendable {
     package static let maxRefreshWait = Duration.seconds(10)
     /// During a store outage, a node fetches by itself once the last leader has not responded for this long.
     package static let responseWait = Duration.seconds(3)
-    /// The pause between requests to the last leader is at most the credential's remaining lifetime divided by this.
+    /// Limits the interval between requests to the last leader to this fraction (1/n) of the remaining lifetime.
     static let pollsPerRemainingLifetime = 4
-    /// How often a node that stands in and cannot reach WeChat asks a peer.
+    /// How often a stand-in asks a peer while it cannot reach WeChat.
     ///
     /// The pause is short because a WeCom token may be about to expire.
     static let lookupPause = Duration.seconds(1)
@@ -126,7 +126,9 @@ package struct Schedule: Equatable, Sendable {
     package static let maxConcurrentSteps = 64
     /// We assume that WeChat never processes a request more than this long after it timed out on our side.
     package static let lateness = Duration.seconds(2)
-    /// The longest call window of any valid configuration, and so the upper bound for a window read from a record.
+    /// The longest call window that a valid configuration can have.
+    ///
+    /// Windows read from a record are clamped to this.
     static let callWindowLimit = Schedule(ttl: allowedTTL.upperBound, callTimeout: allowedCallTimeout.upperBound)
         .callWindow
     /// After this many failures in a row, calls that may have rotated are `repairSpacing` apart.
@@ -200,9 +202,9 @@ package struct Schedule: Equatable, Sendable {
 
     // MARK: Checking and repairing
 
-    /// How long WeChat's verdict on a reported token is reused for further reports.
+    /// How long a probe result is reused for further reports about the same token.
     static let probeResultTTL = Duration.seconds(2)
-    /// After this many probes in a row without a verdict, a token that has no other check counts as unwatched.
+    /// A token counts as unchecked after this many consecutive failed probes, unless a fetch can check it instead.
     static let failedProbesBeforeAlarm = 2
     /// The average time between routine checks of different apps.
     ///
@@ -217,10 +219,12 @@ package struct Schedule: Equatable, Sendable {
     /// The doubt mark can be forged, so it must not use up the quota that is needed to replace dead tokens.
     static let maxDailyInDoubtRepairs = 200
 
-    /// The minimum time between two unplanned rotations of an app, and between two forced ones (60 s).
+    /// The minimum time between an app's unplanned rotations, and between its forced rotations (60 s).
     package var repairSpacing: Duration { min(overlap.scaled(by: 0.2), .seconds(60)) }
 
-    /// The minimum time between checks after takeovers, and the period of an isolated node's checks (10 s).
+    /// How often an isolated node checks its tokens (10 s).
+    ///
+    /// This is also the minimum time between checks that are triggered by takeovers.
     var fastCheckInterval: Duration { max(overlap.scaled(by: 1.0 / 30), .seconds(1)) }
 
     /// How long a token is guaranteed to work after a call that may have replaced it (270 s).
@@ -230,12 +234,12 @@ package struct Schedule: Equatable, Sendable {
 
     /// A node whose loop has not run for this long is stuck.
     package static let stuckAfter = Duration.seconds(10)
-    /// How long a passing observation, such as foreign data in the store, stays an alarm.
+    /// How long an alarm stays active after a transient problem, such as foreign data in the store.
     static let alarmRetention = Duration.seconds(60)
-    /// The same for a token that died early.
+    /// How long the alarm stays active after a token dies early.
     static let earlyDeathRetention = Duration.seconds(600)
-    /// The same for another process with this node's name.
+    /// How long the alarm stays active after another process is seen with this node's name.
     static let duplicateNameRetention = Duration.seconds(5)
-    /// How long a write that the store rejected keeps counting as a store error.
+    /// How long a rejected write is reported as a store error.
     static let writeRejectionRetention = Duration.seconds(5)
 }

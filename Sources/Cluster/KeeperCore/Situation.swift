@@ -10,8 +10,8 @@
 /// | 5 s | stale (`NodeState.staleAt`) | Its responses are marked `stale`. |
 /// | 210 s | `isIsolated` | It checks its classic tokens itself, and asks its peers for newer ones. |
 ///
-/// `CredentialState.isWithheld` and `isOutOfSync` are not further stages. They are an isolated node's conclusions about
-/// one token: that it must not be served, and that callers should go to other nodes.
+/// `CredentialState.isWithheld` and `isOutOfSync` are not further stages. An isolated node sets them per token. The
+/// first means that the token must not be served, and the second that callers should use other nodes.
 struct Situation: Equatable {
     // The lease.
 
@@ -22,26 +22,28 @@ struct Situation: Equatable {
     ///
     /// When this changes, waiting requests are forwarded to the new leader.
     var holder: Incarnation?
-    /// Whether another node led last and has not left a request unanswered for `Schedule.responseWait`.
+    /// Whether the last leader is another node and is still responding within `Schedule.responseWait`.
     var canAskLeader = false
-    /// Whether the leader still serves a provisional credential, so that a record may be outdated.
+    /// Whether the leader still serves a provisional credential, in which case a record may be outdated.
     var leaderHasProvisional = false
 
     // The store.
 
     /// When this node got its first reply from the current store.
     ///
-    /// Before that, rule 4 of `CallGuard` allows no rotating call.
+    /// Until then, rule 4 of `CallGuard` forbids rotating calls.
     var storeChangedAt = Instant.never
     /// The longest W of any node that we have seen.
     ///
-    /// Nodes can differ during a rolling change of the settings.
+    /// Nodes can have different values during a rolling configuration change.
     var maxCallWindow: Duration
     /// Whether the last tick succeeded.
     var isStoreReachable = false
     /// Whether ticks have been failing for `Schedule.outageAfter`.
     var isStoreUnavailable = false
-    /// Whether the store has been unreachable for so long that a token replaced in the meantime may be about to die.
+    /// Whether the store has been unreachable for `Schedule.isolatedAfter`.
+    ///
+    /// If another node replaced a token during that time, our copy may be about to stop working.
     var isIsolated = false
 
     var isLeader: Bool { term != nil }

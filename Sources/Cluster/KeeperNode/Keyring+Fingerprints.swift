@@ -10,7 +10,9 @@ extension Keyring {
         fingerprint(ofText: token.secret)
     }
 
-    /// Hashes part of the configuration so that other nodes can compare it, ignoring the order of the facts.
+    /// Hashes part of the configuration so that other nodes can compare it.
+    ///
+    /// The order of `values` does not matter.
     func inventoryHash(of values: [String]) -> Fingerprint {
         fingerprint(ofText: values.sorted().joined(separator: "\n"))
     }

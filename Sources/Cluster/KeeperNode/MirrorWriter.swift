@@ -25,7 +25,7 @@ final class MirrorWriter: Sendable {
 
     /// The apps whose mirrors need to be written.
     private let pending = Mutex<Set<AppID>>([])
-    /// The apps of batches that failed.
+    /// Apps whose last write failed.
     ///
     /// They wait here for a retry, so that a key that Redis keeps rejecting does not block the others.
     private let failed = Mutex<Set<AppID>>([])
@@ -39,7 +39,7 @@ final class MirrorWriter: Sendable {
         self.logger = ThrottledLogger(logger)
     }
 
-    /// Queues those of the apps that have mirrors.
+    /// Queues the given apps, skipping any without mirrors.
     ///
     /// The loop calls this after every event, even with no apps, so the queue resumes as soon as the node
     /// becomes leader.
@@ -127,7 +127,7 @@ final class MirrorWriter: Sendable {
         // If we have no token, the keys may still hold a good one from the server that we are replacing.
         guard case .token(let reading) = table.read(CredentialID(app)) else { return nil }
 
-        // Doubt does not shorten a mirror's TTL, because a program that finds no token fetches its own.
+        // Keep the full TTL even if the token is in doubt. Otherwise, a program might find no token and fetch its own.
         let credential = reading.credential
         return TokenMirror(token: credential.token, timeLeft: credential.expiresAt - clock.now, keys: keys)
     }

@@ -35,21 +35,21 @@ package protocol NodeAPI: Sendable {
     /// Whether the process is shutting down.
     var isDraining: Bool { get }
 
-    /// What may be shown of a token, which is the same on every node of the cluster.
+    /// Returns an identifier for the token that is safe to display and is the same on every node.
     func fingerprint(of token: Token) -> Fingerprint
 
-    /// The keyring from which those for passes, sessions and messages between nodes are derived.
+    /// The root keyring, used to derive the keys for passes, sessions and messages between nodes.
     var keyring: Keyring { get }
 
     // MARK: Observing
 
-    /// The time on the clock of `state` and `snapshot`.
+    /// The current time on the clock that `state` and `snapshot` use.
     var now: Instant { get }
 
     /// What the node knows about itself and the cluster, without the apps.
     var state: NodeState { get }
 
-    /// This node's current version, configuration and times.
+    /// This node's current version, configuration digest, and start and reload times.
     ///
     /// The entry in the store may be older.
     var me: Member { get }
@@ -59,21 +59,25 @@ package protocol NodeAPI: Sendable {
     /// Do not hold on to it: while a snapshot is alive, the next change copies the state of all apps.
     var snapshot: Snapshot { get }
 
-    /// The snapshot together with all alarms. Release it soon too.
+    /// The snapshot together with all alarms.
+    ///
+    /// As with `snapshot`, do not hold on to it.
     var diagnosis: Diagnosis { get }
 
-    /// The hashes of the node's apps and clients, computed in time proportional to their number.
+    /// The hashes of the node's apps and clients.
+    ///
+    /// - Complexity: O(n) in the number of apps and clients.
     var inventory: Inventory { get }
 
     /// The same as `inventory.digest`, but in constant time.
     var inventoryDigest: Fingerprint { get }
 
-    /// What the node has counted since it started.
+    /// The node's metrics since it started.
     var measurements: NodeMetrics { get }
 
-    /// The newest `limit` entries of each history list, which may be up to a second old.
+    /// Returns the newest `limit` entries from each history list.
     ///
-    /// If `app` is given, the rotations and changes are limited to that app.
+    /// The result is cached for up to a second. If `app` is given, the rotations and changes are limited to that app.
     func history(of app: AppID?, limit: Int) async throws(StoreError) -> History
 
     /// Where the rest of the program posts its alarms.
@@ -91,9 +95,9 @@ package protocol NodeAPI: Sendable {
     /// - Throws: If no authenticated response arrived. The leader may still have stepped down.
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome
 
-    /// Posts a test message to the webhook, or returns nil if there is none.
+    /// Posts a test message to the webhook.
     ///
-    /// A failure raises an alarm, and a success clears it.
+    /// A failure raises an alarm, and a success clears it. Returns nil if no webhook is configured.
     func sendTestAlarm() async -> Webhook.Delivery?
 
     /// Records in the history that a client is about to force a refresh.

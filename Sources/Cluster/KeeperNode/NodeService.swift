@@ -46,7 +46,7 @@ package final class NodeService: Sendable {
     private let alarmMonitor: AlarmMonitor
     /// `run` moves the loop out of here.
     ///
-    /// A second reference would keep a copy of every app's first state alive.
+    /// A second reference would keep a copy of every app's initial state alive.
     private let unstartedLoop: Mutex<NodeLoop?>
 
     /// Creates a node with the registrar's configuration, but does not start it.
@@ -150,7 +150,7 @@ package final class NodeService: Sendable {
 
     /// Waits until the node has read the store, or until `timeout` passes without a reply.
     ///
-    /// After the reply it loads the apps and clients, which has a separate time limit.
+    /// If the store replies, this also loads the apps and clients. That step has its own timeout.
     package func waitForFirstRead(within timeout: Duration) async {
         let state = await withTimeout(timeout) {
             await self.inbox.send(.woke, until: { $0.state.confirmedAt != nil })
@@ -170,7 +170,9 @@ package final class NodeService: Sendable {
         }
     }
 
-    /// Makes `run` return, after up to a second spent writing the last history entries.
+    /// Makes `run` return.
+    ///
+    /// It first spends up to a second writing any remaining history entries.
     package func stop() {
         inbox.close()
     }
@@ -202,14 +204,16 @@ package final class NodeService: Sendable {
         }
     }
 
-    /// `@concurrent` makes it leave the caller's executor for the one that the task prefers.
+    /// Runs the loop on the task's preferred executor.
+    ///
+    /// Without `@concurrent`, it would stay on the caller's executor.
     @concurrent private func runLoop() async {
         var loop = unstartedLoop.withLock { $0 }
         unstartedLoop.withLock { $0 = nil }
         await loop?.run()
     }
 
-    /// Waits for the loop to handle each hint, so that the store can merge a flood of them meanwhile.
+    /// Passes hints to the loop one at a time, so that the store can coalesce any that arrive in the meantime.
     private func relayHints() async {
         for await _ in store.hints {
             await inbox.send(.hinted)
@@ -230,7 +234,7 @@ package final class NodeService: Sendable {
     private func watchAlarms() async {
         await alarmMonitor.run(now: { clock.now }) {
             let diagnosis = diagnosis
-            // A node that is leaving shows no alarms, which must not count as an all-clear.
+            // A node reports no alarms while it shuts down, but that does not mean they are resolved.
             if diagnosis.snapshot.node.isDraining { return nil }
             return AlarmMonitor.Observation(alarms: diagnosis.alarms, unowned: diagnosis.unownedAlarms)
         }

@@ -24,7 +24,7 @@ final class ReadTable: Sendable {
         return latest.withLock { $0.read(id, at: now) }
     }
 
-    /// The app whose current token this is, or whose token it was less than `overlap` ago.
+    /// Returns the app that owns the token, if the token is current or was replaced less than `overlap` ago.
     func owner(of token: Fingerprint) -> AppID? {
         let now = clock.now
         return latest.withLock { $0.owner(of: token, overlap: overlap, at: now) }

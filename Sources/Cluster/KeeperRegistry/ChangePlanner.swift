@@ -4,11 +4,13 @@ import KeeperCore
 
 /// Decides whether a request is allowed, and which entries implement it.
 ///
-/// It has no clock and does no I/O.
+/// It does no I/O and never reads the clock.
 struct ChangePlanner {
-    /// The number of keys is limited because every pass is checked against each key of its client.
+    /// The number of keys is limited because every pass is checked against all of its client's keys.
     static let maxKeysPerClient = 16
-    /// The expiry time of a revoked key, which is in the past even on a badly wrong clock.
+    /// The expiry time given to revoked keys.
+    ///
+    /// Zero is in the past even if a node's clock is badly wrong.
     private static let revoked = 0
 
     let request: ChangeRequest

@@ -5,7 +5,7 @@ package import KeeperCore
 /// An administrator's request to change an app or a client.
 package struct ChangeRequest: Sendable {
     package enum Action: Sendable {
-        /// Adds a client with a new key, or patches the settings of one that exists.
+        /// Adds a client with a new key, or patches an existing client's settings.
         case putClient(String, JSONValue)
         /// Gives a client a new key.
         ///
@@ -13,7 +13,7 @@ package struct ChangeRequest: Sendable {
         case rotateKey(ofClient: String, grace: Duration)
         /// Permanently revokes a client's keys, and removes the client unless it is defined in the file.
         case revokeClient(String)
-        /// Adds an app, or patches the settings of one that exists.
+        /// Adds an app, or patches an existing app's settings.
         case putApp(AppID, JSONValue)
         case removeApp(AppID)
     }
@@ -50,7 +50,7 @@ package struct ChangeRequest: Sendable {
     }
 }
 
-/// An accepted request, as the entries that implement it.
+/// An accepted request and the entries that implement it.
 package struct Change: Sendable {
     /// The description for the history.
     package let summary: DirectoryChange
@@ -58,7 +58,9 @@ package struct Change: Sendable {
     ///
     /// They are written to the store atomically.
     package let entries: [RegistryEntry]
-    /// The newly generated key, which is not stored anywhere.
+    /// The newly generated key.
+    ///
+    /// It is never stored.
     package var key: Secret?
 
     /// The app as the change defines it, or nil if the change does not add or edit an app.
@@ -82,7 +84,7 @@ package enum ChangeRejection: Error, Sendable {
     case lastAdmin
     /// The client already has this many valid keys.
     case tooManyKeys(Int)
-    /// The limit of this many apps or clients has been reached.
+    /// The maximum number of apps or clients has been reached.
     case full(Int)
 
     case secretRejected(FetchFailure)
@@ -91,6 +93,8 @@ package enum ChangeRejection: Error, Sendable {
 
     case storeUnavailable(StoreError)
     case diskUnavailable(StoreError)
-    /// The change is not known to be both in the store and on disk, but it may have taken effect or may still do so.
+    /// Writing the change to the store or the disk could not be confirmed.
+    ///
+    /// It may have taken effect, or may still do so.
     case unconfirmed(DirectoryChange)
 }

@@ -1,18 +1,20 @@
 import KeeperCore
 import KeeperStore
 
-/// Keeps a registry in sync with the `RegistryLog`: merges the log's entries, and writes back those that it lacks.
+/// Keeps a registry in sync with the `RegistryLog` by merging the log's entries and writing back any missing ones.
 struct LogFollower: Sendable {
-    /// How long a node follows the log before it bases a change on what it has read.
+    /// How long a node must follow the log before it can make a change.
     ///
     /// A node that has just started may have missed a change that Redis has since lost. Every node that has the change
     /// writes it back within `Registrar.pollPeriod`, and is listed as alive again within a tick.
     private static let settlingTime = Duration.milliseconds(750)
     /// After a longer pause, a node may have missed a change, just as if it had been down.
     private static let maxPause = Duration.seconds(2)
-    /// A corrupt record cannot be detected from the end of the list, so the whole list is reread this often.
+    /// How often to reread the whole list.
+    ///
+    /// Reading only the new records would not detect corruption in older ones.
     private static let sweepPeriod = Duration.seconds(60)
-    /// The log is rewritten when its records exceed twice the number of entries by more than this.
+    /// The log is compacted when it has more than `2 * entries + maxSurplus` records.
     private static let maxSurplus = 1000
     private static let maxBatchCount = 200
     private static let maxBatchBytes = 1 << 20
@@ -27,9 +29,9 @@ struct LogFollower: Sendable {
     private var recordCount = 0
     private var hasPreviousSecretRecords = false
 
-    /// The end of the last synchronization that succeeded.
+    /// When the last successful synchronization ended.
     private var lastSuccess: ContinuousClock.Instant?
-    /// Since when the log has been followed without a pause or a loss of data.
+    /// The start of the current period without interruptions or data loss.
     private var stableSince: ContinuousClock.Instant?
     private var nextSweep = ContinuousClock.now + sweepPeriod
 
@@ -120,7 +122,9 @@ struct LogFollower: Sendable {
 
     // MARK: Writing
 
-    /// Writes one batch of what the log lacks, after a `pull`.
+    /// Writes one batch of the entries that are missing from the log.
+    ///
+    /// Call `pull` first.
     ///
     /// - Returns: True if there was nothing to write. Otherwise, pull and push again.
     mutating func push(from registry: Registry) async throws(StoreError) -> Bool {
@@ -135,16 +139,17 @@ struct LogFollower: Sendable {
             return true
         }
 
-        // To every node, this one included, a rewritten log looks like one that has lost all but the first batch.
+        // A rewrite keeps only the first batch. Every node, including this one, sees the rest as lost and writes it
+        // back.
         let names = needsRewrite ? Set(registry.entries.keys) : missingFromLog
         _ = try await log.append(Self.firstBatch(of: names, in: registry), at: position, isReplacing: needsRewrite)
         return false
     }
 
-    /// Adds the entries of a change, unless the log has changed since the last `pull`.
+    /// Appends a change's entries, unless the log has changed since the last `pull`.
     mutating func append(_ entries: [RegistryEntry]) async throws(StoreError) -> Bool {
         guard try await log.append(entries.map(\.json), at: position) else { return false }
-        // They count as stored only once a `pull` has seen them, because Redis may roll back to just before them.
+        // Treat the entries as missing until a `pull` has seen them, because Redis may roll back this write.
         missingFromLog.formUnion(entries.map(\.header.name))
         return true
     }

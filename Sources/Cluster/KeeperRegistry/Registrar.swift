@@ -4,15 +4,15 @@ package import KeeperStore
 import Synchronization
 import Threads
 
-/// Manages a node's `Registry`: commits changes, follows those of other nodes, and reports each new directory.
+/// Manages a node's `Registry`: commits local changes, applies remote ones, and reports each new directory.
 ///
 /// It runs one job at a time, in order of arrival. Token requests never wait for it.
 package final class Registrar: Sendable {
     package struct State: Sendable {
         package internal(set) var registry: Registry
-        /// What the registry and the file define together.
+        /// The combined apps and clients from the registry and the configuration file.
         package private(set) var directory: Directory
-        /// What is wrong with the entries themselves.
+        /// Problems with the entries themselves.
         package private(set) var entryFailures: [RegistryFailure]
         /// Why the last exchange with the store failed.
         package internal(set) var storeError: StoreError?
@@ -25,7 +25,7 @@ package final class Registrar: Sendable {
             entryFailures = registry.failures
         }
 
-        /// Whether a change is likely to succeed at this node.
+        /// Whether a change is likely to succeed on this node.
         package var acceptsChanges: Bool { storeError == nil && diskError == nil }
 
         mutating func rebuild() {
@@ -49,7 +49,9 @@ package final class Registrar: Sendable {
 
     private typealias Job = @Sendable (inout Replica) async -> Void
 
-    /// How often the store is polled, and so how soon a node notices data loss or a change that it was not notified of.
+    /// How often the store is polled.
+    ///
+    /// This bounds how long it takes to notice data loss or a missed change notification.
     static let pollPeriod = Duration.milliseconds(250)
     /// How long a change may wait for its turn, and for the store to settle.
     private static let commitTimeout = Duration.seconds(8)
@@ -63,7 +65,9 @@ package final class Registrar: Sendable {
     /// This queue is bounded by the server, which limits the number of concurrent changes.
     private let jobs = AsyncStream<Job>.makeStream()
 
-    /// Reads the node's local copy and merges the store's entries, continuing without them if the store fails.
+    /// Reads the node's local copy and merges in the store's entries.
+    ///
+    /// If the store is unavailable, the node starts with only its local copy.
     ///
     /// - Parameters:
     ///   - file: The node's configuration.
@@ -75,11 +79,11 @@ package final class Registrar: Sendable {
         // Retry, because a busy machine can time out here, and the node would then briefly accept a revoked key.
         for _ in 0..<Self.startupRetries {
             if replica.state.storeError == nil { break }
-            // Right after a failure, the link would only repeat its error.
+            // Wait first, because the link returns the same error if it is used right after a failure.
             _ = await Task.pause(for: Self.pollPeriod)
             await replica.synchronize()
         }
-        // Report a folder that is not writable now, not when the operator urgently needs to revoke a key.
+        // Detect an unwritable folder at startup, rather than when the operator urgently needs to revoke a key.
         if replica.state.directory.configuration.clients.contains(where: { $0.can(.admin) }) {
             try? await replica.checkDisk()
         }
@@ -116,7 +120,7 @@ package final class Registrar: Sendable {
         await enqueue { await $0.synchronize() }
     }
 
-    /// Replaces the apps and clients of the file.
+    /// Replaces the apps and clients that come from the configuration file.
     package func reload(_ file: Configuration) async {
         await enqueue { await $0.reload(file) }
     }

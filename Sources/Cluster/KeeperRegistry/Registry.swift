@@ -2,10 +2,10 @@ import Basics
 package import KeeperConfiguration
 package import KeeperCore
 
-/// The apps and clients added at run time, and the keys rotated or revoked, on top of one node's file.
+/// The run-time changes to apps, clients and keys, layered on top of a node's configuration file.
 ///
-/// The registry is a last-writer-wins map from which nothing is ever deleted. Nodes that have seen the same entries
-/// therefore agree, regardless of order and duplicates, and replaying an old entry changes nothing.
+/// The registry is a last-writer-wins map that never deletes entries. Nodes that have seen the same entries therefore
+/// agree, regardless of order and duplicates, and replaying an old entry changes nothing.
 package struct Registry: Sendable {
     /// Where an app or a client is defined, and therefore where it has to be changed.
     package enum Source: String, Codable, Sendable {
@@ -13,7 +13,7 @@ package struct Registry: Sendable {
         case api
     }
 
-    /// The apps and clients of the node's configuration.
+    /// The apps and clients from the node's configuration file.
     package internal(set) var file: Directory
     private(set) var entries: [RegistryEntry.Name: RegistryEntry] = [:]
 
@@ -29,7 +29,7 @@ package struct Registry: Sendable {
         return true
     }
 
-    /// Whether the registry has this entry, or a later one of the same name.
+    /// Whether the registry has this entry, or a newer one with the same name.
     package func includes(_ header: RegistryEntry.Header) -> Bool {
         guard let known = entries[header.name] else { return false }
         return known.header.version >= header.version
@@ -88,13 +88,13 @@ package struct Registry: Sendable {
         return client
     }
 
-    /// Whether the key has been neither revoked nor rotated out by `time`, in Unix seconds.
+    /// Whether the key is still valid at `time` (in Unix seconds), given any rotation or revocation.
     func works(key digest: String, at time: Int) -> Bool {
         guard let end = end(ofKey: digest) else { return true }
         return time < end
     }
 
-    /// When a rotation or a revocation makes the key expire, in Unix seconds, or nil if there has been neither.
+    /// The key's expiry time in Unix seconds, or nil if it has not been rotated or revoked.
     func end(ofKey digest: String) -> Int? {
         guard case .keyEnd(let end) = entries[.key(digest: digest)]?.content else { return nil }
         return end
@@ -102,7 +102,7 @@ package struct Registry: Sendable {
 
     // MARK: Conflicts and failures
 
-    /// The sorted entries that have the same name as an item of `configuration`, or would overwrite one of its mirrors.
+    /// Returns the entries that share a name or a mirror key with an item in `configuration`, in sorted order.
     package func conflicts(with configuration: Configuration) -> [Inventory.Item] {
         let fileItems =
             configuration.apps.map { Inventory.Item.app($0.id) } + configuration.clients.map { .client($0.id) }

@@ -7,11 +7,13 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     /// What an entry is about.
     package enum Name: Hashable, Codable, Sendable {
         case item(Inventory.Item)
-        /// The SHA-256 of a key in hexadecimal, whether its client comes from the file or from the API.
+        /// A key, identified by its hex-encoded SHA-256 digest.
+        ///
+        /// Its client may be defined in the file or through the API.
         case key(digest: String)
     }
 
-    /// Orders the entries of one name.
+    /// Orders entries that have the same name.
     package struct Version: Comparable, Codable, Sendable, CustomStringConvertible {
         /// Higher than the counter of the entry that it replaces, and at least the Unix time in milliseconds.
         ///
@@ -25,7 +27,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
             return left.id < right.id
         }
 
-        /// The form in `ETag` and `If-Match`.
+        /// The format used in `ETag` and `If-Match`.
         package var description: String { "\(counter)-\(id)" }
     }
 
@@ -51,7 +53,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     ///
     /// An entry with only a header is a removal.
     ///
-    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+    /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
     struct Stored: Codable {
         let header: Header
         /// For an app or a client, its settings as they would appear in the file.
@@ -67,7 +69,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         case client(Client)
         case keyEnd(Int)
         case removed
-        /// A later version has written settings that this one does not allow.
+        /// The settings were written by a newer version and are not valid in this one.
         case unusable
     }
 
@@ -84,7 +86,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         self.init(stored, json: JSON.encode(stored))
     }
 
-    /// Nil if the entry is of a kind that only a later version knows, or if its counter could overflow.
+    /// Decodes an entry, or returns nil if its kind is unknown to this version or its counter could overflow.
     init?(json: [UInt8]) {
         guard let stored = try? JSON.decode(Stored.self, from: json) else { return nil }
         guard stored.header.version.counter < Int.max / 2 else { return nil }
@@ -109,7 +111,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         return true
     }
 
-    /// Whether this entry replaces another of the same name.
+    /// Whether this entry replaces another with the same name.
     ///
     /// The result is the same on every node. For a key, the earlier expiry always wins, so nothing can extend a
     /// key's lifetime.

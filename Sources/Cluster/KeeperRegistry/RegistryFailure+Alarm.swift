@@ -20,8 +20,8 @@ extension RegistryFailure {
                     zh: "节点 \(node) 无法通过 Redis 同步应用和客户端的变更：\(error.message)"
                 ),
                 advice: Localized(
-                    en: "run wxkeeper check --live on that node. Until this is fixed, it may still accept revoked keys",
-                    zh: "请在该节点上运行 wxkeeper check --live。恢复之前，新吊销的密钥在该节点可能仍然有效"
+                    en: "run `wxkeeper check --live` on that node. Until this is fixed, it may accept revoked keys",
+                    zh: "请在该节点上运行 `wxkeeper check --live`。恢复之前，新吊销的密钥在该节点可能仍然有效"
                 )
             )
         case .unsaved(let error):
@@ -50,7 +50,7 @@ extension RegistryFailure {
                 severity: .warning,
                 summary: Localized(
                     en: """
-                        \(item) was added at run time, but an entry in the configuration file of node \(node) has the \
+                        \(item) was added at run time, but an entry in the configuration file on node \(node) has the \
                         same name or publish key
                         """,
                     zh: "\(item) 是在线添加的，但节点 \(node) 的配置文件里有同名的项或相同的 publish 键"

@@ -1,13 +1,13 @@
 package import KeeperCore
 
-/// What is wrong at one node with the apps and clients that are changed at run time.
+/// A problem with run-time app and client changes on one node.
 package enum RegistryFailure: Hashable, Sendable {
-    /// The node cannot exchange changes with a store that otherwise works.
+    /// The node cannot sync changes, although the store is otherwise working.
     case outOfSync(StoreError)
     /// The node cannot write its own copy.
     case unsaved(StoreError)
-    /// The node's file has the item too, or publishes another app under one of its Redis keys.
+    /// The node's configuration file defines the same item, or another app with the same mirror key.
     case conflict(Inventory.Item)
-    /// The node does not understand the item's settings, which a later version has written, and so leaves it out.
+    /// The node ignores the item because it cannot parse settings written by a newer version.
     case unusable(Inventory.Item)
 }

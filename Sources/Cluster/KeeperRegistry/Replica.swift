@@ -6,11 +6,11 @@ import KeeperStore
 
 /// One node's registry, with its copy on disk and, in a cluster, its link to the other nodes.
 ///
-/// Calls to its methods must not overlap, which the `Registrar` ensures.
+/// Method calls must not overlap. The `Registrar` serializes them.
 struct Replica: Sendable {
-    /// How often a failed disk is retried.
+    /// The delay before retrying after a disk error.
     private static let diskRetryPause = Duration.seconds(5)
-    /// Enough to write back the largest registry, while other nodes do the same.
+    /// Enough batches to restore the largest possible registry, even if other nodes are restoring it too.
     private static let maxPushes = 1000
 
     /// Makes a new directory take effect.

@@ -1,13 +1,13 @@
-/// One of the history's lists.
+/// A category of history entries.
 ///
-/// They are separate so that frequent rotations cannot push out the rare changes of leader.
+/// Each category has its own list, so that frequent rotations cannot push out the rarer leadership changes.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum HistoryList: String, Codable, Sendable, CaseIterable {
-    /// The changes of leader.
+    /// Leadership changes.
     case terms
     case rotations
-    /// The changes that administrators have made to apps and clients.
+    /// App and client changes made by administrators.
     case changes
 
     package static let maxEntryBytes = 4096

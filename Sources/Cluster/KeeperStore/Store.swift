@@ -31,7 +31,7 @@ package protocol Store: Sendable {
 
     /// Writes unencrypted copies of tokens for other programs, skipping those that are up to date.
     ///
-    /// Pass at most a few hundred.
+    /// Pass at most a few hundred mirrors per call.
     ///
     /// - Throws: The first error, after all other keys have been tried.
     func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError)

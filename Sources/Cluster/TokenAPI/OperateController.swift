@@ -7,7 +7,7 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperNode
 
-/// Handles operator actions, and records in the history who requested them.
+/// Handles operator actions and records each requester in the history.
 struct OperateController: Sendable {
     private struct Refreshed: Encodable {
         let appid: AppID
@@ -95,10 +95,10 @@ struct OperateController: Sendable {
         return Response(json: TestSent(node: node.state.me.name, response: delivery.response))
     }
 
-    /// Asks this node to step down, and then the leader that it points to.
+    /// Asks this node to step down, or forwards the request if another node is the leader.
     ///
-    /// If that node points to a third, leadership has just moved. The operator did not mean the new leader, so it
-    /// stays.
+    /// The request is forwarded only once. If leadership has just moved again, the operator did not mean the new
+    /// leader, so we leave it alone.
     private func requestLeaderStepDown(for client: Client) async throws(APIError) -> StepDownOutcome {
         let outcome = await node.stepDown(for: client.id)
         guard case .notLeader(let leader?) = outcome else { return outcome }

@@ -4,7 +4,7 @@ import HummingbirdCore
 import KeeperNode
 import Logging
 
-/// Handles requests from the other nodes of the cluster.
+/// Handles requests from other nodes in the cluster.
 struct PeerController: Sendable {
     private let responder: PeerResponder
 

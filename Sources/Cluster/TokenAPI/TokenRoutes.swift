@@ -4,7 +4,7 @@ import KeeperConfiguration
 package import KeeperNode
 package import Logging
 
-/// The routes of the token cluster.
+/// The token API's routes.
 package enum TokenRoutes {
     /// The routes for clients, SDKs, load balancers, operators and other nodes.
     package static func all(

@@ -8,7 +8,9 @@ package enum CallKind: Hashable, Sendable {
     /// A ticket, fetched with its app's token.
     case ticket(TicketType, with: Token)
 
-    /// Whether the call retires the current token, so that two such calls must never overlap.
+    /// Whether the call retires the current token.
+    ///
+    /// Two such calls must never overlap.
     package var rotates: Bool {
         switch self {
         case .classic, .stableForced: true

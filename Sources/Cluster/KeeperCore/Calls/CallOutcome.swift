@@ -10,7 +10,7 @@ package enum CallOutcome: Hashable, Sendable {
     case notSent(FetchFailure)
     /// WeChat may have processed the request.
     ///
-    /// `isLate` is true if the request may even have been sent after its deadline.
+    /// `isLate` is true if the request may have gone out after its deadline.
     case unknown(FetchFailure, isLate: Bool = false)
 
     var contact: Contact {

@@ -1,8 +1,10 @@
-/// What a call shows about this node's route to WeChat, and therefore whether another node might do better.
+/// What a call reveals about this node's connectivity to WeChat.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// This is used to decide whether another node should try instead.
+///
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum Contact: String, Codable, Sendable {
-    /// The call shows nothing about the route, for example because it was cancelled.
+    /// Connectivity is unknown, for example because the call was cancelled.
     case untried
     /// WeChat responded.
     case reached

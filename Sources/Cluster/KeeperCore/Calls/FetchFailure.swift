@@ -3,11 +3,12 @@
 /// It never contains a secret. The leader writes it to the credential's record, so that every node can give its
 /// callers the reason.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct FetchFailure: Error, Hashable, Codable, Sendable {
     /// The kind of failure.
     ///
-    /// The enum is `indirect` to save memory: each credential has room for several failures and almost never has one.
+    /// The enum is `indirect` to save memory. Each credential has several failure properties, and they are almost
+    /// always nil.
     package indirect enum Reason: Hashable, Codable, Sendable {
         /// WeChat responded with an errcode.
         case rejected(WeChatError)
@@ -28,7 +29,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         ///
         /// See rule 1 of `CallGuard`.
         case lateAnnouncement
-        /// No replica of the store acknowledged the announcement of the call.
+        /// No replica acknowledged the call's announcement.
         case notReplicated
         /// A classic token cannot be fetched while the store is unavailable.
         case needsStore
@@ -52,7 +53,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         self.contact = contact
     }
 
-    /// Creates the failure of a call that WeChat rejected with `error`.
+    /// Creates a failure from a WeChat error.
     package init(rejectedWith error: WeChatError) {
         self.init(.rejected(error), contact: error.kind.rejectsAddress ? .addressRejected : .reached)
     }
@@ -65,7 +66,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
 
     package var errcode: Int? { weChatError?.errcode }
 
-    /// Returns the failure with the name of `node` added, if WeChat rejected its IP address.
+    /// Adds the node's name to the failure if WeChat rejected its IP address.
     ///
     /// Other nodes show the failure too, so it must say whose address it was.
     package func naming(_ node: NodeName) -> FetchFailure {

@@ -1,4 +1,6 @@
-/// The outcome of a probe, which is a harmless call that shows whether a token still works.
+/// The outcome of a probe.
+///
+/// A probe is a read-only call that tests whether a token still works.
 package enum ProbeOutcome: Hashable, Sendable {
     case alive
     /// The errcode is 40001, 40014 or 42001.
@@ -8,7 +10,7 @@ package enum ProbeOutcome: Hashable, Sendable {
     /// WeChat could not be reached or gave no usable response.
     case inconclusive(FetchFailure)
 
-    /// Why the probe has no verdict, or nil if it has one.
+    /// Why the probe failed, or nil if it gave a definite answer.
     var failure: FetchFailure? {
         switch self {
         case .alive, .dead: nil

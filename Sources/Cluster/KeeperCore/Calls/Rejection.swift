@@ -6,7 +6,7 @@ package struct Rejection: Hashable, Sendable {
     package enum Reaction: Hashable, Sendable {
         case backOff
         case nextMinute
-        /// The error lasts until a person fixes it, which can happen at any time.
+        /// The error needs a manual fix, so keep retrying at a slow rate.
         case slowly
         case pause(for: Duration)
         /// The configuration is wrong.

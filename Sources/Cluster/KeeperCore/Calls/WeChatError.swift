@@ -1,6 +1,6 @@
 /// An errcode from WeChat or WeCom, with the parts of its `errmsg` that are safe to show.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct WeChatError: Hashable, Codable, Sendable {
     /// The meaning of an errcode, as assigned by `ErrorTable`.
     package enum Kind: String, Codable, Sendable {
@@ -34,7 +34,7 @@ package struct WeChatError: Hashable, Codable, Sendable {
 
     package var kind: Kind
     package var errcode: Int
-    /// The app that the call was for, or nil if the error summarizes those of several apps.
+    /// The app that the call was for, or nil if the error covers several apps.
     package var app: AppID?
     /// WeChat's `rid`, which can be looked up in WeChat's console for a week.
     package var requestID: Excerpt?

@@ -1,16 +1,18 @@
 package import Basics
 
-/// The settings of an app that concern its token and tickets.
+/// An app's token and ticket settings.
 package struct AppSpec: Equatable, Sendable {
     package var id: AppID
     package var secret: Secret
-    /// The endpoint that its token comes from, which is never `ticket`.
+    /// The endpoint that issues the app's token.
+    ///
+    /// This is never `ticket`.
     package var tokenType: TokenType
     /// The tickets to manage in addition to the token, without duplicates.
     package var tickets: [TicketType]
     /// The `corpid` of a WeCom application.
     package var corporation: String?
-    /// The app's own server, if it has one.
+    /// A custom base URL for the app's API calls.
     package var baseURL: String?
 
     package init(id: AppID, secret: Secret, tokenType: TokenType, tickets: [TicketType] = []) {
@@ -27,7 +29,7 @@ package struct AppSpec: Equatable, Sendable {
         accountIdentity.map { fingerprint(Token($0)) }
     }
 
-    /// Its token, then its tickets.
+    /// Returns the spec for the app's token, followed by the specs for its tickets.
     func credentials(fingerprint: (Token) -> Fingerprint) -> [CredentialSpec] {
         let account = account(fingerprint: fingerprint)
         let tokenSpec = CredentialSpec(id: CredentialID(id), tokenType: tokenType, account: account)
@@ -37,7 +39,7 @@ package struct AppSpec: Equatable, Sendable {
         return [tokenSpec] + ticketSpecs
     }
 
-    /// What identifies the account besides the appid, or nil if nothing does.
+    /// The settings that identify the account, or nil if the appid is enough.
     ///
     /// A WeCom application has no id of its own, and is identified by its corporation and its secret.
     private var accountIdentity: String? {

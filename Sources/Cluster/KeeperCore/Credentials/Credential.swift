@@ -2,9 +2,9 @@
 ///
 /// The store encrypts the whole value. In the store and between nodes, its times are on the store's clock.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Credential: Hashable, Codable, Sendable {
-    /// The version, by which nodes tell the newer of two credentials, or nil if it was fetched without the store.
+    /// The version used to order credentials, or nil if this one was fetched without the store.
     ///
     /// It is the store's time in milliseconds just before the call, and is always higher than the previous version.
     package var version: UInt64?
@@ -14,13 +14,13 @@ package struct Credential: Hashable, Codable, Sendable {
     package var fingerprint: Fingerprint
     /// The previous tokens, newest first.
     ///
-    /// A report of one of these is answered from memory.
+    /// If a caller reports one of these, the node responds without calling WeChat.
     package var earlier: [Fingerprint]
     /// WeChat's `expires_in`.
     package var lifetime: Duration
     /// The time just before the call.
     package var fetchedAt: Instant
-    /// The expiry time, counted from before the call so that it is never too late.
+    /// The expiry time, measured from before the call so that we never overestimate it.
     package var expiresAt: Instant
     package var tokenType: TokenType
     /// See `CredentialSpec.account`.
@@ -48,8 +48,9 @@ package struct Credential: Hashable, Codable, Sendable {
         return copy
     }
 
-    /// Converts the credential's times to our clock, given that the sender's clock read `senderTime` shortly after ours
-    /// read `sentAt`.
+    /// Converts the credential's times to our clock.
+    ///
+    /// `senderTime` is the time on the sender's clock shortly after ours read `sentAt`.
     func localized(senderTime: Instant, sentAt: Instant) -> Credential {
         // If the sender's clock was set back, that must not extend the token's lifetime.
         shifted(by: sentAt - max(senderTime, fetchedAt))

@@ -1,4 +1,4 @@
-/// Holds all credentials of a node: schedules their steps, responds to their callers and publishes their state.
+/// Manages a node's credentials: schedules their steps, responds to their callers and publishes their state.
 ///
 /// At most `Schedule.maxConcurrentSteps` credentials are busy at once. Those with waiting callers go first.
 struct CredentialPool {
@@ -30,7 +30,7 @@ struct CredentialPool {
         ids.compactMap { entries[$0]?.keeper.state(context) }
     }
 
-    /// The configured credentials of these apps, or of all apps if `apps` is nil.
+    /// The credentials configured for these apps, or for all apps if `apps` is nil.
     func ids(of apps: Set<AppID>?) -> [CredentialID] {
         guard let apps else { return ids }
         return ids.filter { apps.contains($0.app) }
@@ -102,7 +102,7 @@ struct CredentialPool {
 
     // MARK: Events
 
-    /// Handles the callers' timers that have fired, and starts the steps that are due.
+    /// Handles expired caller timers and starts any steps that are due.
     mutating func runTimers(_ context: inout NodeContext) {
         while let id = waiterTimers.pop(at: context.now) {
             settle(id, &context)
@@ -179,7 +179,7 @@ struct CredentialPool {
 
     /// Whether publishing this state must wait until the store has replied to our write.
     ///
-    /// A state without a credential never waits, because after a change of account the previous token must be
+    /// A state without a credential is never held back. If the account has changed, the previous token must be
     /// withdrawn immediately.
     private func wouldServeUnstoredResult(_ state: CredentialState) -> Bool {
         state.credential != nil && self[state.id]?.activity.isStoringResult == true

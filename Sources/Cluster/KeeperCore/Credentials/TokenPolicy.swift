@@ -14,20 +14,20 @@ struct TokenPolicy {
 
     /// How the routine check finds out whether a credential still works.
     enum WatchMethod {
-        /// Make a harmless call with the token.
+        /// Make a read-only call with the token.
         case probe
         /// Fetch again, which also detects a replacement before our token dies.
         case fetch
         /// Probe, and fetch only if probes fail, because WeCom throttles fetches.
         case probeWithFetchFallback
-        /// Do not check, because no harmless call accepts a ticket.
+        /// Do not check, because no read-only API accepts a ticket.
         case unwatched
     }
 
     /// Whether every fetch issues a new token and retires the previous one.
     ///
-    /// Such a fetch must be announced in the store, so only the leader can make it, and no node can during a store
-    /// outage. It also uses scarce quota, so repairs are rate-limited.
+    /// Such a fetch must be announced in the store, so only the leader can make it, and only while the store is
+    /// available. It also uses scarce quota, so repairs are rate-limited.
     var fetchRotates = false
     var renewal: Renewal
     var watchMethod: WatchMethod
@@ -37,7 +37,7 @@ struct TokenPolicy {
     var reportsActualLifetime = true
     /// Whether a new token is available only after the old one has expired.
     var hasGapAtExpiry = false
-    /// Whether an IP address that is rejected for all other calls, including probes, can still fetch tokens.
+    /// Whether fetches are exempt from the IP allow-list that applies to probes and all other calls.
     var canFetchFromAnyAddress = false
 }
 

@@ -2,7 +2,7 @@
 ///
 /// `TokenPolicy` describes how each type is handled.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum TokenType: Hashable, Codable, Sendable {
     /// `GET /cgi-bin/token`: every call issues a new token and retires the previous one five minutes later.
     case classic
@@ -29,9 +29,11 @@ package enum TokenType: Hashable, Codable, Sendable {
     }
 }
 
-/// The types of ticket, with WeChat's names as raw values.
+/// A ticket type.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// The raw values are WeChat's names.
+///
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum TicketType: String, Codable, Sendable, CaseIterable {
     case jsapi
     case card = "wx_card"

@@ -1,11 +1,13 @@
 /// How the other nodes' configurations differ from this node's, computed once so that queries are cheap.
 package struct Comparison: Equatable, Sendable {
-    /// Up to this many apps, and as many clients, get an alarm of their own; one more alarm counts the rest.
+    /// The maximum number of apps that get individual alarms.
+    ///
+    /// The same limit applies to clients. One extra alarm summarizes the rest.
     private static let maxListed = 5
 
-    /// The alarms about all peers together.
+    /// The combined alarms for all peers.
     package private(set) var alarms: [ClusterAlarm] = []
-    /// The alarms about each peer that differs.
+    /// The alarms for each peer that differs.
     package private(set) var alarmsByPeer: [NodeName: [ClusterAlarm]] = [:]
     /// For each app, the peers that have a different AppSecret, with the hash of that secret.
     private(set) var otherSecrets: [AppID: [NodeName: Fingerprint]] = [:]
@@ -27,7 +29,7 @@ package struct Comparison: Equatable, Sendable {
         }
     }
 
-    /// How `app` differs on `peer`, or nil if it is known to be the same there.
+    /// How `app` differs on `peer`, or nil if both nodes configure it the same way.
     func difference(in app: AppID, from peer: NodeName) -> Difference.Kind? {
         unknownPeers.contains(peer) ? .unknown : appDifferences[peer]?[app]
     }
@@ -44,7 +46,7 @@ package struct Comparison: Equatable, Sendable {
         }
     }
 
-    /// The same difference from several peers makes one alarm, which names them all.
+    /// Creates one alarm per distinct difference, listing every peer that has it.
     private static func alarms(for differences: [Difference], on node: NodeName) -> [ClusterAlarm] {
         let byKind = Dictionary(grouping: differences, by: \.kind)
         var seen: Set<Difference.Kind> = []

@@ -3,7 +3,9 @@ package struct Difference: Hashable, Sendable {
     package enum Kind: Hashable, Sendable {
         case onlyHere(Inventory.Item)
         case onlyThere(Inventory.Item)
-        /// Both nodes have the item, and this is the most serious aspect in which it differs.
+        /// Both nodes have the item, but configure it differently.
+        ///
+        /// If several aspects differ, the most important one is given.
         case unequal(Inventory.Item, Inventory.Aspect)
         /// The digests differ, but the other node's inventory could not be fetched.
         case unknown

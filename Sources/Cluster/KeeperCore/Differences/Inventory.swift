@@ -1,6 +1,6 @@
 /// A node's apps and clients as keyed hashes, so that nodes can compare configurations without revealing secrets.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Inventory: Equatable, Codable, Sendable {
     package enum Item: Hashable, Comparable, Codable, Sendable {
         case app(AppID)
@@ -29,7 +29,7 @@ package struct Inventory: Equatable, Codable, Sendable {
         case settings
     }
 
-    /// The hash of each aspect of each item.
+    /// Each item's hashes, keyed by aspect.
     package var items: [Item: [Aspect: Fingerprint]]
     /// A hash of the whole inventory, sent with every tick.
     package var digest: Fingerprint

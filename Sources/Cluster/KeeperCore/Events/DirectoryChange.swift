@@ -1,6 +1,6 @@
 /// A change that an administrator made to an app or a client, as recorded in the history.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum DirectoryChange: Hashable, Codable, Sendable {
     case addedClient(String)
     /// `keys` are the names of the settings that have changed, such as `can`.

@@ -23,7 +23,7 @@ package indirect enum Event: Sendable {
     /// There can be thousands of apps, so `changed` may name the ones that were added, edited or removed. The others
     /// are then left alone.
     case configured([AppSpec], changed: Set<AppID>? = nil)
-    /// The shell has compared this node's `Inventory` with those of its peers.
+    /// The shell has compared this node's `Inventory` with its peers' inventories.
     case compared(Comparison)
     /// An operator wants another node to lead.
     case stepDown

@@ -2,7 +2,7 @@
 ///
 /// The store keeps the value instead of its text, so that it can be shown in each reader's language.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum HistoryEvent: Hashable, Codable, Sendable {
     case tookLease(from: NodeName?, Notice.TermEnd)
     case resigned(Notice.Resignation)
@@ -10,9 +10,9 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
 
     case fetched(CredentialID, FetchCause, lifetime: Duration)
     case fetchFailed(CredentialID, FetchCause, FetchFailure, retryAfter: Duration)
-    /// A token died although no node of this cluster replaced it.
+    /// A token died although no node in this cluster replaced it.
     case diedEarly(isSingleNode: Bool)
-    /// A token arrived when its call was no longer the open one, so the store rejected it.
+    /// The store rejected a token because its call was no longer open.
     case storedLate
 
     case forcedRefresh(client: String)

@@ -14,11 +14,11 @@ package enum Notice: Hashable, Sendable {
     /// WeChat returned a different credential than before.
     case fetched(CredentialID, Credential, took: Duration)
     case fetchFailed(FailedFetch)
-    /// A token died although no node of this cluster replaced it.
+    /// A token died although no node in this cluster replaced it.
     case diedEarly(CredentialID, errcode: Int?)
     /// A token that was in doubt turned out to be dead.
     case foundDead(CredentialID)
-    /// Our call was no longer the open one when its token arrived.
+    /// The token arrived after our call had been closed or superseded.
     ///
     /// See rule 5 of `CallGuard`.
     case storedLate(CredentialID)
@@ -27,14 +27,14 @@ package enum Notice: Hashable, Sendable {
 
     /// How the previous term ended.
     ///
-    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+    /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
     package enum TermEnd: String, Codable, Sendable, CaseIterable {
         case expired, released, unknown
     }
 
     /// Why a leader gives up the lease.
     ///
-    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+    /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
     package enum Resignation: String, Codable, Sendable {
         case leaving
         /// An operator asked it to step down.

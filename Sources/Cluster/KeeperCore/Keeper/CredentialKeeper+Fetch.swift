@@ -124,7 +124,7 @@ extension CredentialKeeper {
         }
     }
 
-    /// Whether `fetch`, whatever its cause, sent the same request that a forced refresh would send now.
+    /// Whether `fetch` sent the same request that a forced refresh would send now.
     ///
     /// Classic and WeCom tokens have only one kind of request. A stable token needs `force_refresh`.
     private func satisfiesForcedRefresh(_ fetch: Fetch) -> Bool { fetch.kind == callKind(for: .forced) }
@@ -217,8 +217,8 @@ extension CredentialKeeper {
 
     /// Whether to write a result that has the same value as our credential.
     ///
-    /// Most routine fetches return what we already have, and writing it every time would put needless
-    /// load on the store.
+    /// Most routine fetches return what we already have, and writing it every time would put unnecessary load on the
+    /// store.
     private func shouldStore(
         _ new: Credential,
         sameValueAs old: Credential,
@@ -298,9 +298,9 @@ extension CredentialKeeper {
         return new
     }
 
-    /// Until when to trust a ticket, whose `expires_in` says nothing about its age.
+    /// Estimates a safe expiry time for a ticket, since `expires_in` does not reflect its age.
     ///
-    /// We know a ticket's age only if we saw it replace another one: it was issued after we last fetched
+    /// We know a ticket's age only if we saw it replace another one. In that case, it was issued after we last fetched
     /// the old ticket.
     private func trustedExpiry(of new: Credential, from fetch: Fetch, _ schedule: Schedule) -> Instant {
         let minimum = fetch.startedAt + schedule.trust(in: new)

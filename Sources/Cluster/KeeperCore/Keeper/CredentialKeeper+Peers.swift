@@ -21,7 +21,8 @@ extension CredentialKeeper {
 
     /// Asks a peer for its credential.
     ///
-    /// The keeper does not wait for the response, so a dead peer cannot tie up the step slots that renewals need.
+    /// The keeper does not wait for the response. Otherwise, requests to a dead peer would count towards
+    /// `Schedule.maxConcurrentSteps` and hold up renewals.
     mutating func lookUp(at peer: Member, _ context: inout NodeContext) {
         forward(RefreshRequest(credentialID: id, reason: .lookup), to: peer, &context)
         let pause = policy.fetchRotates ? context.schedule.fastCheckInterval : Schedule.lookupPause

@@ -22,9 +22,9 @@ extension CredentialKeeper {
 
     /// Picks the step that is due first.
     ///
-    /// There is none while a step is in progress. If several steps are already due, the order below decides. Writes
-    /// come first, so that what we know is safe in the store before we do anything else. A fetch comes before a probe,
-    /// because it makes the probe unnecessary.
+    /// The plan is empty while a step is in progress. If several steps are already due, they run in the order below.
+    /// Writes come first, so that our state is saved before we do anything else. A fetch comes before a probe, because
+    /// it makes the probe unnecessary.
     func plan(_ context: NodeContext) -> Plan {
         var plan = Plan(now: context.now)
         guard !activity.isBusy else { return plan }
@@ -76,7 +76,7 @@ extension CredentialKeeper {
         }
     }
 
-    /// Marks the record if the repair of a dead token has to wait, so that other nodes stop trusting the token.
+    /// Marks the record if a dead token cannot be replaced yet, so that other nodes stop trusting it.
     private func planDoubtMark(_ plan: inout Plan, _ context: NodeContext) {
         guard context.situation.isLeader, needsRotation, !isProvisional else { return }
         if replication.isRecordUnmarked {
@@ -86,7 +86,9 @@ extension CredentialKeeper {
 
     // MARK: Fetching
 
-    /// When this node will next fetch the credential, or nil if that is not its duty or is not possible now.
+    /// When this node will next fetch the credential.
+    ///
+    /// Returns nil if another node is responsible for it, or if a fetch is not currently possible.
     func nextFetchTime(_ context: NodeContext) -> Instant? {
         var plan = Plan(now: context.now)
         planFetches(&plan, context)
@@ -119,7 +121,8 @@ extension CredentialKeeper {
         if demand.needsReconciling || mustStoreProvisional {
             planFetch(.reconcile, &plan, context)
         }
-        // The marks stay until the store is back, but a plain call shows which token a forced refresh left behind.
+        // We cannot clear the marks until the store is back, but a normal fetch tells us which token is current after a
+        // forced refresh.
         if let doubtSince = liveness.doubtSince, context.situation.isStoreUnavailable {
             planFetch(.reconcile, notBefore: doubtSince + context.situation.maxCallWindow, &plan, context)
         }
@@ -160,7 +163,7 @@ extension CredentialKeeper {
     func renewalTime(_ schedule: Schedule) -> Instant {
         guard let current, current.matches(spec) else { return .origin }
         let due = schedule.dueTime(of: current, jitter: jitter)
-        // After a failure, the back-off sets the pace.
+        // After a failure, the back-off determines when to retry.
         guard !retry.isFailing else { return due }
 
         // WeChat may keep returning the same value, so we poll.
@@ -171,7 +174,7 @@ extension CredentialKeeper {
         let finalPoll = current.expiresAt - Schedule.finalPollMargin
         let wantedPoll = min(regularPoll, finalPoll)
 
-        // After that time, only the minimum pause separates the polls.
+        // After that, poll as often as `minPollPause` allows.
         let nextPoll = max(wantedPoll, lastCall + Schedule.minPollPause)
         return max(due, nextPoll)
     }

@@ -56,7 +56,7 @@ extension CredentialKeeper {
         case .dead(let errcode):
             handleDeadToken(current, errcode: errcode, &context)
         case .rejected:
-            // Trust the caller's report, unless a rotation would end the previous token while it is still in use.
+            // Trust the caller's report, unless rotating would invalidate the previous token while it is still in use.
             let isSafeToReplace = !policy.fetchRotates || context.now - current.fetchedAt >= context.schedule.overlap
             if isReported, isSafeToReplace, duty(context).callsWeChat {
                 liveness.recordExplainedDeath()
@@ -74,7 +74,7 @@ extension CredentialKeeper {
         }
     }
 
-    /// Clears the failure of a forced refresh or a check, unless an upcoming fetch will clear it.
+    /// Clears any failure left by a forced refresh or a check, unless an upcoming fetch will clear it.
     private mutating func handleLiveToken(_ context: NodeContext) {
         let isRenewalDue = context.now >= renewalTime(context.schedule)
         let isFetchPending = policy.watchMethod == .fetch || liveness.isInDoubt || isRenewalDue

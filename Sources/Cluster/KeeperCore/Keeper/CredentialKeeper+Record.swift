@@ -3,7 +3,7 @@ import Basics
 extension CredentialKeeper {
     // MARK: Writing
 
-    /// The last failure as it belongs in the record.
+    /// The last failure, in the form stored in the record.
     ///
     /// It says whether the token is dead, so that other nodes stop trusting a dead token.
     var sharedFailure: FetchFailure? {
@@ -29,7 +29,9 @@ extension CredentialKeeper {
         write(.put(put), isResult: isResult, &context)
     }
 
-    /// Closes our open call with a `store` or a `finish`, which is retried until the store replies.
+    /// Closes our open call with `store` or `finish`.
+    ///
+    /// The command is retried until the store replies.
     mutating func close(with command: StoreCommand, _ context: inout NodeContext) {
         replication.beginClosing(with: command)
         write(command, isResult: true, &context)
@@ -100,8 +102,8 @@ extension CredentialKeeper {
     ///
     /// - The credential is adopted only if it outranks ours. If it is older, we note that the store is behind, and
     ///   `plan` writes ours back.
-    /// - A mark (an open call or `doubt`) is always believed, because a false one costs only a rate-limited repair.
-    /// - The absence of marks and the last failure are believed only if the record holds the same credential as we do.
+    /// - A mark (an open call or `doubt`) is always trusted, because a false one costs only a rate-limited repair.
+    /// - We trust the record's last failure, or its lack of marks, only if it holds the same credential as we do.
     ///
     /// - Returns: whether anything changed. Most reads change nothing, and then nothing is published.
     @discardableResult
@@ -133,8 +135,8 @@ extension CredentialKeeper {
         observeMarks(of: reading)
         observeLastFailure(in: reading.record, isFirstReading: isFirstReading, context.situation)
 
-        // This must cover everything that the steps above can change. A change that is missed here is neither published
-        // nor planned for.
+        // This must cover everything that the steps above can change. If we miss a change, the new state is not
+        // published and the next step is not rescheduled.
         return adopts
             || hasRecordChanged
             || replication.behindSince != before.replication.behindSince
@@ -166,7 +168,9 @@ extension CredentialKeeper {
         return !context.situation.isLeader && theirs.token == ours.token && hasSufficientLifetime
     }
 
-    /// Whether the store's clock has jumped, so that the times in the record would mislead a node that starts later.
+    /// Whether the store's clock has jumped.
+    ///
+    /// If it has, the times in the record must be corrected, or they would mislead a node that starts later.
     private func hasStoreClockJumped(_ reading: RecordReading, _ context: NodeContext) -> Bool {
         guard context.situation.isLeader, !activity.isBusy else { return false }
         guard let record = reading.record, !record.isMarked else { return false }
@@ -185,9 +189,10 @@ extension CredentialKeeper {
         }
     }
 
-    /// Adopts the failure and the verdict that the leader wrote to the record.
+    /// Adopts the failure and the token status that the leader wrote to the record.
     ///
-    /// The leader itself does this only on its first read after starting. From then on it knows better than the record.
+    /// The leader itself does this only on its first read after starting. After that, its own state is more up to date
+    /// than the record.
     private mutating func observeLastFailure(in record: Record?, isFirstReading: Bool, _ situation: Situation) {
         let matchesCurrent = replication.holds(current)
         let followsRecord = isFirstReading || !situation.isLeader
@@ -198,7 +203,7 @@ extension CredentialKeeper {
             isAwaited = false
         }
 
-        // An isolated node checks the token itself, and keeps its own verdict.
+        // An isolated node checks the token itself, so it keeps its own result.
         let checksLocally = situation.isLeader || situation.isIsolated
         if isFirstReading || !checksLocally {
             liveness.adoptLeaderStatus(isDead: matchesCurrent && record?.lastFailure?.isTokenDead == true)

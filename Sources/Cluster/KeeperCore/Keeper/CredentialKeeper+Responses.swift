@@ -87,13 +87,14 @@ extension CredentialKeeper {
             return grant(since: since, context)
         }
 
-        // We have nothing new. Once any call in progress has ended, tell the other node what the record would have.
+        // We have no new credential. Wait for any call in progress, then send the status that the other node would
+        // normally read from the record.
         guard !activity.isFetching else { return nil }
         let failure = retry.responseWhileFailing(isTokenDead: liveness.isDead, at: context.now)
         return failure ?? grant(since: since, context)
     }
 
-    /// Responds to a lookup, which never waits.
+    /// Responds to a lookup immediately.
     private func responseToLookup(since: Instant, _ context: NodeContext) -> RefreshResponse {
         guard !liveness.isInDoubt else { return .nothingToOffer }
         return grant(since: since, context) ?? .nothingToOffer

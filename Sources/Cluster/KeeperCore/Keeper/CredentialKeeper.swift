@@ -1,7 +1,7 @@
 /// Manages one token or ticket: renews it, checks it, repairs it and writes it to the store, one step at a time.
 ///
 /// Events never start a step directly. They only update the state below, and `plan` derives the next step from that
-/// state. A lost message or a change of leader therefore needs no special handling: the step is simply planned again,
+/// state. A lost message or a leadership change therefore needs no special handling: the step is simply planned again,
 /// on whichever node has the `Duty`.
 ///
 /// | extension | question |
@@ -25,7 +25,7 @@ struct CredentialKeeper {
     /// A number in `0..<1` that spreads the renewals and retries of apps that started together.
     let jitter: Double
 
-    /// The newest credential that this node knows.
+    /// The newest credential that this node has seen.
     ///
     /// It may be dead, expired or from another account. Only `adopt` replaces it, and never with an older one, which is
     /// why no token is lost when the store loses data. There is one exception: a provisional credential that has
@@ -34,7 +34,7 @@ struct CredentialKeeper {
     private(set) var current: Credential?
     /// When the value of `current` last changed.
     ///
-    /// Callers that were already waiting then are told that it was refreshed.
+    /// Callers that were already waiting at that time are told that the token was refreshed.
     private(set) var adoptedAt = Instant.origin
     /// When the value of `current` was first fetched, as far as this node knows.
     ///
@@ -44,7 +44,9 @@ struct CredentialKeeper {
     var returnedByWeChatAt: Instant?
     /// The end of the last call that was equivalent to a forced refresh, whether or not it succeeded.
     var forcedRefreshEndedAt = Instant.origin
-    /// Whether the node has seen neither a token nor a failure since it started, and is therefore not ready.
+    /// Whether the node's readiness is waiting on this credential.
+    ///
+    /// This is true until the node sees its first token or failure.
     var isAwaited: Bool
 
     // `CredentialPool` keeps these two up to date.
@@ -85,11 +87,11 @@ struct CredentialKeeper {
         return inRecord && inOurLastCall
     }
 
-    // MARK: The credential, from the least to the most reliable
+    // MARK: Accessing the credential
 
     /// `current`, unless it belongs to a different account than the configured one.
     ///
-    /// A credential of another account is kept only so that this node does not fight over the record with nodes that
+    /// A credential from another account is kept only so that this node does not fight over the record with nodes that
     /// have a different configuration.
     var ownCredential: Credential? { current?.account == spec.account ? current : nil }
 
@@ -128,7 +130,7 @@ struct CredentialKeeper {
     ///
     /// The caller must have checked that it is not older than `current`.
     mutating func adopt(_ new: Credential, _ context: NodeContext) {
-        // Every node counts the rotations that it sees, so that a change of leader does not reset the limits.
+        // Every node counts the rotations that it sees, so that a leadership change does not reset the limits.
         limiter.space(after: new, context.schedule, at: context.now)
         if new.token != current?.token {
             let isFetchedSinceStart = new.fetchedAt >= .origin
@@ -154,7 +156,7 @@ struct CredentialKeeper {
         replication.recordAdoption(of: new)
     }
 
-    /// Raises our credential's version above that of its record, so that the record is rewritten.
+    /// Increments our credential's version, so that the record gets rewritten.
     mutating func raiseVersion() {
         current?.version? += 1
     }
@@ -194,7 +196,7 @@ struct CredentialKeeper {
         return min(nextFetch, max(watch.nextRoutineCheck, retry.notBefore))
     }
 
-    /// Whether this classic token is a reason to send callers to other nodes.
+    /// Whether callers should use other nodes because our classic token may be out of date.
     private func isOutOfSync(_ context: NodeContext) -> Bool {
         guard context.situation.isIsolated else { return false }
         if isUncheckable, watch.lastProbeFailure != .rejected { return true }

@@ -20,15 +20,15 @@
 /// measures these waits on its own clock, so clocks do not need to be synchronized.
 ///
 /// The rules assume that W is long enough, that no other Redis client removes an open call from a record, and that two
-/// Redis masters never both confirm announcements. With Sentinel, an old master confirms nothing once it has lost its
-/// replicas. Rules 3 and 4 use the longest W that this node has seen, which may not include that of a node that died
+/// Redis masters never both confirm announcements. With Sentinel, an old master stops confirming them once it has lost
+/// its replicas. Rules 3 and 4 use the longest W that this node has seen. They may not account for a node that died
 /// before Redis lost its data.
 struct CallGuard {
     /// The revision of the record as we last saw it, or nil if it was missing.
     ///
     /// `begin` succeeds only if the record still has this revision.
     private(set) var revision: Record.Revision?
-    /// The W of the record's open call, or nil if no call is open.
+    /// The open call's time limit (W), or nil if no call is open.
     private var window: Duration?
     /// When we first saw the current open call, or saw the record missing.
     private(set) var openSince = Instant.never
@@ -78,6 +78,8 @@ struct CallGuard {
 }
 
 extension Schedule {
-    /// Whether the rule is enforced, which is always true outside the simulation.
+    /// Whether the rule is enforced.
+    ///
+    /// Only the simulation ever disables a rule.
     fileprivate func follows(_ rule: Rule) -> Bool { omittedRule != rule }
 }

@@ -14,7 +14,9 @@ enum Duty {
     case lead
     /// Read the results from the store.
     case follow
-    /// Ask the last leader, because the store is unavailable, or that leader or this node has a provisional credential.
+    /// Ask the last leader.
+    ///
+    /// This applies while the store is unavailable, or while either node has a provisional credential.
     case ask
     /// Fetch a provisional credential, because this node was the last leader or has no leader to ask.
     case standIn

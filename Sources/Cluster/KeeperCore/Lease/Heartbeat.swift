@@ -1,4 +1,4 @@
-/// The number of a leader's term, or zero before the first term.
+/// A leadership term number, or zero before the first term.
 package typealias Epoch = UInt64
 
 /// The part of the lease that keeps changing as long as its holder is alive.

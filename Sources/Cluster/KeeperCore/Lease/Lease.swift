@@ -1,6 +1,6 @@
-/// Elects the leader, using the algorithm of client-go's `leaderelection`.
+/// Elects the leader, using the same algorithm as client-go's `leaderelection`.
 ///
-/// Each tick of the holder increments a counter. A node that has seen the same heartbeat for `ttl` on its own clock
+/// The holder increments a counter on every tick. A node that has seen the same heartbeat for `ttl` on its own clock
 /// takes the lease with a compare-and-set.
 ///
 /// The lease only avoids duplicate work, and safety does not depend on it. Two nodes may both believe that they lead,
@@ -8,14 +8,14 @@
 struct Lease {
     /// The node last seen holding the lease, or nil if the lease is free or its holder's entry cannot be decrypted.
     private(set) var holder: Member?
-    /// Until when the holder counts as leader.
+    /// When the holder stops being treated as the leader.
     ///
     /// On a follower this is `acquirableAt`, and on the leader it is earlier.
     private(set) var leadsUntil = Instant.origin
     private(set) var epoch: Epoch = 0
     /// When this node learned of its current term.
     private(set) var termStart = Instant.origin
-    /// When the heartbeat will have been unchanged for `ttl`, so that this node may take the lease.
+    /// When this node may take the lease if the heartbeat does not change.
     private(set) var acquirableAt = Instant.never
     /// Whether the store shows this node as holder although it has resigned.
     private(set) var needsRelease = false
@@ -33,7 +33,7 @@ struct Lease {
 
     func reachesWeChat(at now: Instant) -> Bool { now >= ineligibleUntil }
 
-    /// Adds to `tick` the conditions under which the store should give this node the lease.
+    /// Fills in the tick's conditions for acquiring the lease.
     ///
     /// If `defers` is true, the node leaves a released lease to other nodes, but still takes an expired one.
     func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
@@ -87,7 +87,7 @@ struct Lease {
         return isNewTerm
     }
 
-    /// Handles a reply that shows this node as the holder although it has resigned, so it must release the lease.
+    /// Schedules a release when the store still shows this node as the holder after it has resigned.
     private mutating func disown(_ reply: StoreReply, _ context: NodeContext) {
         observeHeartbeat(of: reply, context)
         needsRelease = true
@@ -112,7 +112,7 @@ struct Lease {
         assumeLeader(reply.holder)
     }
 
-    /// Treats another node, or none, as the leader until the lease can be taken.
+    /// Treats `leader` as the lease holder until the lease expires.
     private mutating func assumeLeader(_ leader: Member?) {
         isMine = false
         holder = leader

@@ -5,7 +5,7 @@ package typealias Incarnation = UInt64
 ///
 /// It is encrypted in the store.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Member: Hashable, Codable, Sendable {
     package var name: NodeName
     package var incarnation: Incarnation
@@ -13,9 +13,10 @@ package struct Member: Hashable, Codable, Sendable {
     package var address: String
     /// How long the node's calls can stay open (its W).
     package var callWindow = Duration.zero
-    /// A checksum of the node's credential ids and token types, which shows whether it fetches everything that we need.
+    /// A checksum of the node's credential ids and token types.
     ///
-    /// `inventoryDigest` cannot show that, because it also covers clients, secrets and other settings.
+    /// Other nodes use it to tell whether this one fetches everything they need. `inventoryDigest` is not suitable for
+    /// that, because it also covers clients, secrets and other settings.
     package var appsDigest: UInt64 = 0
     /// `Inventory.digest`, set by the shell.
     package var inventoryDigest: Fingerprint?
@@ -23,7 +24,9 @@ package struct Member: Hashable, Codable, Sendable {
     var hasProvisional = false
     /// False for a while after the node failed to reach WeChat, or WeChat rejected its IP address.
     package var reachesWeChat = true
-    /// Its other alarms, which the shell encodes and the core only passes on, so that every console shows them.
+    /// The node's non-core alarms, shared so that every console can show them.
+    ///
+    /// The shell encodes them, and the core passes them on unchanged.
     package var problems: [String] = []
     /// When the node ticked, on the store's clock.
     ///

@@ -41,7 +41,7 @@ struct SecretHandover {
         return true
     }
 
-    /// Whether to leave a released lease to other nodes.
+    /// Whether to let another node take a released lease.
     ///
     /// Otherwise two nodes with the old secret could pass the lease to each other, and each would waste its
     /// only handover.

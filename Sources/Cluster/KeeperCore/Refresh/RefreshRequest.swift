@@ -2,16 +2,16 @@
 ///
 /// It contains no token, so it is safe to forward.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct RefreshRequest: Hashable, Codable, Sendable {
     package enum Reason: Hashable, Codable, Sendable {
         /// A caller reports that WeChat rejected this token.
         case report(Fingerprint)
         /// An operator wants a new token even if the current one works.
         case forced
-        /// A node that cannot get the credential from the store wants the newest one from the node that led last.
+        /// A node cannot get the credential from the store, so it asks the last leader.
         case renewal
-        /// A node that cannot get the credential from the store or from WeChat asks for whatever a peer has.
+        /// A node cannot get the credential from the store or WeChat, so it asks a peer.
         case lookup
 
         var isBetweenNodes: Bool { self == .renewal || self == .lookup }
@@ -22,7 +22,9 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
         }
     }
 
-    /// Only requests between nodes may name a ticket.
+    /// The credential to refresh.
+    ///
+    /// This can be a ticket only in requests between nodes.
     package var credentialID: CredentialID
     package var reason: Reason
     /// The request's id in the audit log.

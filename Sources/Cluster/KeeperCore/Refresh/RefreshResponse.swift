@@ -1,6 +1,6 @@
 /// The response to a `RefreshRequest`, sent to a caller or to the node that forwarded the request.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum RefreshResponse: Hashable, Codable, Sendable {
     case token(Grant)
     /// The token was replaced too recently, or too often today.
@@ -24,7 +24,9 @@ package enum RefreshResponse: Hashable, Codable, Sendable {
     /// The response to a lookup if this node has no trusted credential.
     case nothingToOffer
 
-    /// The credential to use, which the responding node has already published.
+    /// The credential to use.
+    ///
+    /// The responding node has already published it.
     package struct Grant: Hashable, Codable, Sendable {
         package var credential: Credential
         /// The time of the response, on the same clock as the credential's times.
@@ -35,10 +37,10 @@ package enum RefreshResponse: Hashable, Codable, Sendable {
         package var isStillValid: Bool
     }
 
-    /// Whether retrying, even with another leader, would not help.
+    /// Whether there is no point in retrying, even with another leader.
     var isFinal: Bool { self != .noLeader && self != .timedOut && self != .nothingToOffer }
 
-    /// Whether the responding node is unable to fetch, so that another node may do better.
+    /// Whether the responding node failed for a reason that might not affect other nodes.
     ///
     /// An error from WeChat does not count: other nodes would get the same error and only use up quota.
     var isUnableToFetch: Bool {

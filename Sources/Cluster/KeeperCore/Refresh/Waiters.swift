@@ -1,4 +1,4 @@
-/// The callers that are waiting for a new token of one app.
+/// The callers that are waiting for an app's new token.
 ///
 /// Callers with identical requests share one `RequestGroup`, which is forwarded to the leader once and gets one
 /// response.
@@ -27,7 +27,7 @@ struct Waiters {
 
         var nextWakeUp: Instant { min(callers[0].deadline, pause?.end ?? .never) }
 
-        /// The leader that was already asked and must not be asked again yet.
+        /// The leader that we last asked, if it is too soon to ask it again.
         var askedLeader: Incarnation? { forward?.node.incarnation ?? pause?.leader }
 
         func isSame(as other: RefreshRequest, isForwarded: Bool) -> Bool {
@@ -70,7 +70,7 @@ struct Waiters {
 
     /// Responds to the requests that `keeper` can answer, times out overdue callers, and forwards the rest.
     mutating func advance(with keeper: CredentialKeeper, _ context: inout NodeContext) {
-        // Going backwards keeps the remaining indices valid when a question is removed.
+        // Iterate backwards, so that removing a group does not invalidate the remaining indices.
         for index in groups.indices.reversed() {
             let request = groups[index].request
             if let response = keeper.response(to: request, since: groups[index].since, context) {
@@ -99,7 +99,9 @@ struct Waiters {
         }
     }
 
-    /// Handles the leader's response, which is nil if there was none.
+    /// Handles the leader's response.
+    ///
+    /// `response` is nil if the leader did not respond.
     mutating func handleResponse(to forward: Forward, _ response: RefreshResponse?, _ context: inout NodeContext) {
         guard let index = groups.firstIndex(where: { $0.forward == forward }) else { return }
         if let response, response.isFinal {
@@ -123,7 +125,9 @@ struct Waiters {
         }
     }
 
-    /// Forwards a request to each new leader immediately, without waiting for the previous one, which may be frozen.
+    /// Forwards a request as soon as there is a new leader.
+    ///
+    /// We do not wait for the previous leader's response, because it may be frozen.
     private mutating func forward(_ index: Int, through keeper: CredentialKeeper, _ context: inout NodeContext) {
         guard let leader = context.otherLastLeader else { return }
         guard leader.incarnation != groups[index].askedLeader else { return }

@@ -13,15 +13,15 @@ package enum ClusterAlarm: Hashable, Sendable {
     case noLeader
     /// The node at this address has our name.
     case duplicateNodeName(address: String)
-    /// The configuration of `node` differs from those of all `peers` in the same way.
+    /// `node` has the same configuration difference with each of `peers`.
     case differs(Difference.Kind, node: NodeName, peers: [NodeName])
-    /// Counts the differences that got no alarm of their own. The kind is `appsDiffer` or `clientsDiffer`.
+    /// Summarizes the differences that are not reported individually. The kind is `appsDiffer` or `clientsDiffer`.
     case moreDifferences(Kind, count: Int)
     case nodeMissing(NodeName, silence: Duration)
 
     // About one token or ticket.
 
-    /// There is none to serve. Without a failure, it is being fetched.
+    /// There is no credential to serve. If the failure is nil, one is still being fetched.
     case noToken(CredentialID, FetchFailure?)
     /// A classic token cannot be renewed while the store is unavailable.
     case classicExpiring(CredentialID, timeLeft: Duration)
@@ -31,10 +31,10 @@ package enum ClusterAlarm: Hashable, Sendable {
     case failing(CredentialID, FetchFailure)
     /// WeChat rejects calls that use the token, because the node's address is not on the allow-list.
     case addressRejected(CredentialID, FetchFailure)
-    /// The token became invalid although no node of this cluster replaced it.
+    /// The token became invalid although no node in this cluster replaced it.
     case externalRotation(CredentialID, isSingleNode: Bool)
 
-    /// The names that monitoring sees, the most serious first.
+    /// The alarm names exposed to monitoring, most serious first.
     package enum Kind: String, Sendable, CaseIterable {
         case notReady = "not-ready"
         case storeUnreachable = "redis-unreachable"
@@ -95,7 +95,9 @@ package enum ClusterAlarm: Hashable, Sendable {
         }
     }
 
-    /// Returns the same alarm with another `failure`, or unchanged if its kind has none.
+    /// Returns a copy with the failure replaced.
+    ///
+    /// Alarms that do not carry a failure are returned unchanged.
     package func replacingFailure(with failure: FetchFailure) -> ClusterAlarm {
         switch self {
         case .noToken(let id, _): .noToken(id, failure)

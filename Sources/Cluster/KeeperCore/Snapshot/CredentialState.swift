@@ -12,14 +12,14 @@ package struct CredentialState: Equatable, Sendable {
         case inDoubt(guaranteedUntil: Instant, shownAt: Instant)
         /// WeChat has rejected it.
         ///
-        /// It is normally still served, in case that verdict was wrong.
+        /// It is normally still served, in case the rejection was spurious.
         case dead
     }
 
     package var spec: CredentialSpec
     /// The newest known credential, which may have expired.
     package var credential: Credential?
-    /// Whether `credential` is nil because the only known one belongs to a different account than the configured one.
+    /// Whether `credential` is nil because the only known one belongs to a different account.
     package var belongsToDifferentAccount = false
     package var trust = Trust.trusted
     /// Why the last call failed.
@@ -48,7 +48,9 @@ package struct CredentialState: Equatable, Sendable {
     ///
     /// Other nodes may have a new token, and a load balancer tries them only if this node responds with an error.
     var isWithheld = false
-    /// Whether the node is isolated, and either cannot check the token or has found it dead and reaches no peer.
+    /// Whether the node is isolated and its token may be out of date.
+    ///
+    /// Either it cannot check the token, or the token is dead and no peer is reachable.
     var isOutOfSync = false
 
     package var id: CredentialID { spec.id }
@@ -81,16 +83,18 @@ package struct CredentialState: Equatable, Sendable {
         return Reading(credential: credential, expiresIn: expiresIn, isStale: now >= staleAt)
     }
 
-    /// Whether there is a credential to serve, even if it counts as dead.
+    /// Whether there is a credential to serve, even one that is marked as dead.
     func isValid(at now: Instant) -> Bool {
         guard let credential, !isWithheld else { return false }
         return now < credential.expiresAt + gracePeriod
     }
 
-    /// Whether there is a credential to serve that does not count as dead.
+    /// Whether there is a credential to serve that is not marked as dead.
     func works(at now: Instant) -> Bool { isValid(at: now) && trust != .dead }
 
-    /// How long the credential is served after it has expired, because the next one cannot be fetched any sooner.
+    /// How long to keep serving the credential after it expires.
+    ///
+    /// This covers the gap for token types that cannot be renewed before they expire.
     private var gracePeriod: Duration {
         guard policy.hasGapAtExpiry else { return .zero }
         // If the last leader dies just as the token expires, our request to it must time out before we may fetch.

@@ -15,7 +15,9 @@ package struct NodeHealth: Equatable, Sendable {
         /// The leader has not yet tried to fetch every token.
         case awaitingTokens = "awaiting-tokens"
         case noValidToken = "no-valid-token"
-        /// It has lost the store, and either cannot check its classic tokens or has a dead one and reaches no peer.
+        /// It cannot reach the store, and its classic tokens may be out of date.
+        ///
+        /// Either it cannot check them, or one is dead and no peer is reachable.
         case outOfSync = "out-of-sync"
     }
 
@@ -24,7 +26,7 @@ package struct NodeHealth: Equatable, Sendable {
     package var leader: NodeName?
     /// The current term.
     package var epoch: Epoch
-    /// The remaining time of the leader's lease.
+    /// The time left on the leader's lease.
     package var leaseLeft: Duration?
     /// Whether the last tick succeeded.
     package var isStoreReachable: Bool

@@ -3,7 +3,7 @@ package struct NodeState: Sendable {
     /// Another process that uses this node's name.
     struct DuplicateName {
         var address: String
-        /// The alarm ends then, unless the process is seen again.
+        /// When the alarm clears, unless the process is seen again.
         var until: Instant
     }
 
@@ -25,7 +25,9 @@ package struct NodeState: Sendable {
     /// The node that led last, whether or not its lease has expired.
     var holder: Member?
     var leaseEnd = Instant.origin
-    /// False once we have seen a leader with a different set of apps, which may never fetch ours.
+    /// Whether readiness waits for the leader to fetch our tokens.
+    ///
+    /// This becomes false once we see a leader with different apps, because it may never fetch ours.
     var awaitsLeader = true
 
     // The store. See `StoreHealth`.
@@ -37,7 +39,7 @@ package struct NodeState: Sendable {
     var isStoreReachable = false
     var storeRejection: StoreRejection?
     var tickError: StoreError?
-    /// When the alarm ends about data that was written without this cluster's secret.
+    /// When the `foreignData` alarm clears.
     var foreignDataUntil = Instant.origin
 
     /// Whether the store is reachable and accepts all commands that the tokens need.
@@ -49,7 +51,7 @@ package struct NodeState: Sendable {
         return confirmedAt >= moment
     }
 
-    /// The time from which responses are marked `stale`.
+    /// When responses start being marked `stale`.
     package var staleAt: Instant {
         guard let confirmedAt else { return .origin }
         return confirmedAt + Schedule.staleAfter
@@ -58,14 +60,15 @@ package struct NodeState: Sendable {
     /// The other nodes that were alive when the store last replied, and so could take over.
     package var peers: [Member] { members.filter { !$0.isMissing && $0.member.name != me.name }.map(\.member) }
 
-    /// The node that leads, if its lease was renewed recently enough.
+    /// The current leader, or nil if there is none or its lease has expired.
     package func leader(at now: Instant) -> Member? { now < leaseEnd ? holder : nil }
 
     package func isLeader(at now: Instant) -> Bool { now < leaseEnd && holder?.incarnation == me.incarnation }
 
     /// Whether this node is responsible for raising the alarms about apps.
     ///
-    /// During a store outage every node is, because none can be sure that another is alive or serves the same tokens.
+    /// During a store outage, every node raises them, because it cannot tell whether the others are alive or serve the
+    /// same tokens.
     package func reportsOnApps(at now: Instant) -> Bool { isLeader(at: now) || isStoreUnavailable }
 
     // MARK: Stepping down
@@ -115,13 +118,13 @@ package struct NodeState: Sendable {
 
 /// The outcome of asking a node to step down.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum StepDownOutcome: Equatable, Codable, Sendable {
     /// Another node leads.
     ///
     /// `gap` is how long there was no leader, as the old leader measured it.
     case handedOver(to: NodeName, Epoch, gap: Duration)
-    /// Nothing was done, because another node leads or none does.
+    /// Nothing was done, because this node is not the leader.
     case notLeader(Member?)
     /// Nothing was done, because no other node could take over.
     case noPeer

@@ -14,7 +14,7 @@ package struct NodeStatus: Equatable, Sendable {
 package struct CredentialStatus: Equatable, Sendable {
     /// The health of a credential.
     ///
-    /// If several cases apply, the first and most serious one is used.
+    /// If several cases apply, the most serious one is used. They are listed in that order.
     package enum Condition: Sendable {
         /// There is no working credential: it is absent, has expired or counts as dead.
         case missing
@@ -55,7 +55,7 @@ package struct CredentialStatus: Equatable, Sendable {
     package var isHealthy: Bool { condition == .healthy }
 }
 
-/// Tokens that died although no node of this cluster replaced them.
+/// Tokens that died although no node in this cluster replaced them.
 package struct ExternalRotations: Hashable, Sendable {
     /// How many this node has seen.
     package var count: Int

@@ -2,8 +2,8 @@ import Basics
 
 /// A copy of a node's state for use outside its loop.
 ///
-/// Reads, health checks, the console and alarms are all computed from a snapshot on the caller's thread, so no amount
-/// of requests can delay the lease. Anything that depends on time is evaluated at the time of the request.
+/// Reads, health checks, the console and alarms are all computed from a snapshot on the caller's thread, so heavy
+/// traffic cannot delay lease renewal. Anything that depends on time is evaluated at the time of the request.
 package struct Snapshot: Sendable {
     /// `Node.state` after the last event.
     package var node: NodeState
@@ -78,7 +78,7 @@ package struct Snapshot: Sendable {
         return .missing(unavailability(to: blocked, at: now), retryAfter: max(nextAttempt - now, .seconds(1)))
     }
 
-    /// The app whose current token this is, or whose token it was less than `overlap` ago.
+    /// Returns the app that owns the token, if the token is current or was replaced less than `overlap` ago.
     package func owner(of token: Fingerprint, overlap: Duration, at now: Instant) -> AppID? {
         guard let app = tokenOwners[token], let state = credentials[CredentialID(app)] else { return nil }
         guard let current = state.credential else { return nil }
@@ -160,10 +160,10 @@ package struct Snapshot: Sendable {
         return !hasToken && !credentials.isEmpty
     }
 
-    /// Whether any app has had neither a token nor a failure since the node started.
+    /// Whether any app is still waiting for its first token or failure.
     ///
-    /// A node that starts during a store outage cannot get classic tokens. It stays not ready, so that callers use the
-    /// other nodes, until their tokens must have expired too.
+    /// A node that starts during a store outage cannot get classic tokens. It reports that it is not ready, so that
+    /// callers use the other nodes. This lasts until those nodes' tokens must have expired too.
     private func awaitsAnyToken(at now: Instant) -> Bool {
         let hasGivenUpOnStore = node.isStoreUnavailable && now.sinceOrigin >= Schedule.classicLifetime
         return credentials.values.contains { state in
@@ -174,9 +174,10 @@ package struct Snapshot: Sendable {
 
     // MARK: Alarms
 
-    /// What a person should look at; see `NodeState.reportsOnApps` for who reports on apps and missing nodes.
+    /// The alarms that this node should raise.
     ///
-    /// Wherever one alarm hides another here, `Alarm.hiddenSubjects` has to say so.
+    /// See `NodeState.reportsOnApps` for which node reports on apps and missing nodes. If one alarm suppresses another
+    /// here, it must also list it in `Alarm.hiddenSubjects`.
     package func alarms(at now: Instant) -> [ClusterAlarm] {
         guard !node.isDraining else { return [] }
 
@@ -228,7 +229,9 @@ package struct Snapshot: Sendable {
         return node.leader(at: now) == nil ? .noLeader : nil
     }
 
-    /// The leader's configuration is the yardstick, so it is the node that differs from it that raises the alarm.
+    /// The alarms for differences from the leader's configuration.
+    ///
+    /// The leader is the reference, so the follower raises them.
     private var differencesFromLeader: [ClusterAlarm] {
         guard let leader = node.holder else { return [] }
         return node.comparison.alarmsByPeer[leader.name, default: []]

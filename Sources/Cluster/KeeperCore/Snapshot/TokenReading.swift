@@ -8,14 +8,14 @@ package enum TokenReading: Equatable, Sendable {
     case unknownApp
 }
 
-/// A credential as callers get it.
+/// A credential as it is served to callers.
 package struct Reading: Equatable, Sendable {
     package var credential: Credential
     /// How many seconds a caller can rely on it.
     ///
     /// This is 1 if it is dead or has been in doubt for too long.
     package var expiresIn: Int64
-    /// Whether the node cannot confirm that it is the newest.
+    /// Whether the node is unable to confirm that this is the newest credential.
     package var isStale: Bool
 }
 

@@ -26,11 +26,11 @@ package indirect enum ConnectionFailure: Hashable, Codable, Sendable {
 
     /// No sentinel named a master.
     ///
-    /// `cause` is the error of the last sentinel that failed.
+    /// `cause` is the error from the last sentinel that failed.
     case noSentinel(cause: StoreError)
     case rejectedBySentinels
     case unknownMaster(name: String)
 
-    /// An error of the system or a library that has no case of its own.
+    /// Any other system or library error.
     case systemError(Excerpt)
 }

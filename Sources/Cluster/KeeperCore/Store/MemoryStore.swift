@@ -13,7 +13,7 @@ package struct MemoryStore: Sendable {
 
     package struct StoredLease: Sendable {
         package var heartbeat = Heartbeat.missing
-        /// Nil once the lease was released.
+        /// Nil once the lease has been released.
         package var holder: Member?
 
         package init() {}
@@ -29,7 +29,9 @@ package struct MemoryStore: Sendable {
         var position: UInt64
     }
 
-    /// The records, which are the only state that must survive a restart.
+    /// The stored records.
+    ///
+    /// They are the only state that must survive a restart.
     package var records: [CredentialID: Record]
     /// See `StoreReply.server`.
     package var server: UInt64
@@ -119,7 +121,7 @@ package struct MemoryStore: Sendable {
         return record
     }
 
-    /// Writes `record` unless it is nil, and replies with what the store then holds.
+    /// Writes `record` unless it is nil, and replies with the stored record.
     private mutating func write(_ record: Record?, to id: CredentialID, at time: Instant) -> Outcome {
         if let record {
             records[id] = record

@@ -30,7 +30,7 @@ struct ReadQueue {
         }
     }
 
-    /// Adds the next few of `ids`, if the sweep is due.
+    /// Queues the next batch of `ids` if a sweep is due.
     mutating func sweep(_ ids: [CredentialID], at now: Instant) {
         guard nextSweep <= now, !ids.isEmpty else { return }
         nextSweep = now + Schedule.sweepPeriod

@@ -4,7 +4,7 @@
 /// the rest. An open call and `isInDoubt` are the record's *marks*: each means that WeChat may have issued a newer
 /// token than this one.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Record: Equatable, Codable, Sendable {
     /// The fields that `begin` compares in its compare-and-set.
     package struct Revision: Equatable, Sendable {
@@ -42,7 +42,7 @@ package struct Record: Equatable, Codable, Sendable {
 }
 
 extension Record {
-    /// Decodes a record, dropping a failure that only a later version knows.
+    /// Decodes a record, ignoring an unrecognized failure written by a newer version.
     ///
     /// Otherwise the state file would look corrupt after a downgrade. In Redis the failure is encrypted separately,
     /// which has the same effect.
@@ -58,14 +58,14 @@ extension Record {
 
 /// A call to WeChat that may still be in progress.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct OpenCall: Equatable, Codable, Sendable {
     /// A random, nonzero number of at most 2^52 in magnitude, so that Lua can represent it exactly.
     package typealias ID = Int64
 
     /// Negative for a placeholder.
     package var id: ID
-    /// The call's W, in whole milliseconds.
+    /// The call's time limit (W), in whole milliseconds.
     ///
     /// The call is over this long after it was announced.
     package var window: Duration
@@ -77,7 +77,7 @@ package struct OpenCall: Equatable, Codable, Sendable {
 
     /// Creates an open call that stands in for any call that a lost record may have held.
     ///
-    /// It makes nodes that never saw the record missing wait too (rule 3 of `CallGuard`).
+    /// This makes other nodes wait too, even if they never saw that the record was missing (rule 3 of `CallGuard`).
     static func placeholder(_ id: ID, window: Duration) -> OpenCall { OpenCall(id: -id, window: window) }
 
     var isPlaceholder: Bool { id < 0 }

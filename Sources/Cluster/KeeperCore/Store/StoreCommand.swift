@@ -28,7 +28,9 @@ package indirect enum StoreCommand: Equatable, Sendable {
         package var call: OpenCall
         /// The revision that the sender last saw, or nil if the record was missing.
         package var expected: Record.Revision?
-        /// The sender, which must hold the lease in the term `epoch`.
+        /// The sender's incarnation.
+        ///
+        /// It must hold the lease in term `epoch`.
         package var holder: Incarnation
         package var epoch: Epoch
         /// Whether to set the doubt mark, so that closing this call does not hide the earlier one that it replaces.
@@ -117,7 +119,7 @@ package struct Tick: Equatable, Sendable {
     package var member: Member
     /// Whether the sender is shutting down and should be removed from the list of nodes.
     package var isLeaving = false
-    /// Whether the sender takes a lease that was released.
+    /// Whether the sender should take the lease if it has been released.
     package var takesReleased = false
     /// The sender takes the lease if it still shows this heartbeat.
     package var expired: Heartbeat?

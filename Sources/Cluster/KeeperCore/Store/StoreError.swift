@@ -17,6 +17,6 @@ package enum StoreError: Error, Hashable, Codable, Sendable {
 }
 
 extension StoreError {
-    /// The store has been closed for good.
+    /// The store has been closed permanently.
     package static let closed = StoreError.unreachable(.closed)
 }

@@ -7,11 +7,11 @@ struct StoreHealth {
     /// Whether ticks have been failing for `Schedule.outageAfter`.
     private(set) var isStoreUnavailable = false
     private(set) var tickError: StoreError?
-    /// The error with which the store rejected the last tick or a recent write.
+    /// The store's error for the last tick or a recent write.
     private(set) var rejection: StoreRejection?
 
     private var failingSince: Instant?
-    /// The error of the last rejected write.
+    /// The error from the last rejected write.
     ///
     /// It is kept for a while, because a store that is out of memory still accepts ticks, and those must not clear
     /// it immediately.

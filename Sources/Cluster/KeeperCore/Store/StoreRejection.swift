@@ -4,7 +4,7 @@
 package enum StoreRejection: Hashable, Codable, Sendable {
     /// Why Redis rejected a command.
     ///
-    /// The words in capitals are its error codes.
+    /// The uppercase names below are Redis error codes.
     package enum RedisReason: String, Codable, Sendable {
         /// `OOM`.
         case outOfMemory
@@ -54,7 +54,7 @@ package enum StoreRejection: Hashable, Codable, Sendable {
     /// `command` is the command that caused it, if that can be determined.
     case redis(RedisReason, command: String? = nil)
     case file(FileReason, path: String)
-    /// An error of the system or a library that has no case of its own.
+    /// Any other system or library error.
     case systemError(Excerpt)
 
     /// Why Redis rejected the command, or nil if the error is not from Redis.

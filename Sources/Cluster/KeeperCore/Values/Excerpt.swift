@@ -1,8 +1,8 @@
-/// The first bytes of a text from an outside source, such as curl's error message.
+/// A length-limited piece of external text, such as curl's error message.
 ///
 /// Records, members and history entries have size limits in the store, so they hold such text only in this form.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Excerpt: Hashable, Codable, Sendable {
     package static let maxBytes = 300
 

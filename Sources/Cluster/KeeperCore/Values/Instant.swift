@@ -3,7 +3,7 @@
 /// The core never reads a clock. Everything that needs the time takes `now` as an argument. A node counts from its own
 /// start, and the store from 1970.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Instant: Hashable, Comparable, Codable, Sendable {
     private var nanoseconds: Int64
 
@@ -26,14 +26,18 @@ package struct Instant: Hashable, Comparable, Codable, Sendable {
         Instant(nanoseconds: left.nanoseconds - Instant(duration).nanoseconds)
     }
 
-    /// The time from `right` to `left`, which is negative if `left` is earlier.
+    /// Returns the time from `right` to `left`.
+    ///
+    /// The result is negative if `left` is earlier.
     package static func - (left: Instant, right: Instant) -> Duration {
         Duration(attoseconds: Int128(left.nanoseconds - right.nanoseconds) * 1_000_000_000)
     }
 }
 
 extension Instant {
-    /// Creates the instant that is `sinceOrigin` after the clock's zero, up to 290 years.
+    /// Creates an instant at the given offset from the clock's origin.
+    ///
+    /// The offset must not exceed 290 years.
     package init(_ sinceOrigin: Duration) {
         self.init(nanoseconds: Int64(sinceOrigin.attoseconds / 1_000_000_000))
     }

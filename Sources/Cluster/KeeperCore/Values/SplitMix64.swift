@@ -13,6 +13,6 @@ package struct SplitMix64: RandomNumberGenerator, Sendable {
         return mixed ^ (mixed >> 31)
     }
 
-    /// A number in `0..<1`, made of the 53 bits that a `Double` can hold.
+    /// Returns a number in `0..<1` with the full 53 bits of precision.
     package mutating func nextUnit() -> Double { Double(next() >> 11) * 0x1p-53 }
 }

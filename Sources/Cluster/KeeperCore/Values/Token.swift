@@ -2,7 +2,7 @@
 ///
 /// It is redacted in `print` and `dump`, so that it cannot end up in a log by accident.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Token: Hashable, Codable, Sendable, CustomStringConvertible, CustomReflectable {
     package let secret: String
 

@@ -74,7 +74,7 @@ extension Alarm.Subject {
 }
 
 extension FetchFailure {
-    /// Nil for the errcode -1, which only means that WeChat is busy.
+    /// The errcode as a string, or nil if there is none or it only means that WeChat is busy (-1).
     fileprivate var remedy: String? {
         guard let errcode, errcode > 0 else { return nil }
         return errcode.description

@@ -47,7 +47,7 @@ struct AlarmGroup {
 }
 
 extension [ClusterAlarm] {
-    /// The alarms converted for the webhook and the log, the most serious first.
+    /// The alarms converted for the webhook and the log, most serious first.
     ///
     /// Each group's message is built only once.
     var described: [Alarm] {

@@ -5,7 +5,8 @@ package import Localization
 
 /// One problem on the console, with all the tokens and tickets that it affects.
 ///
-/// Other versions read its `Codable` form in `Member.problems`. See "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// This is sent in `Member.problems`, so its encoding must stay compatible across versions. See "Change what is stored"
+/// in `docs/CONTRIBUTING.md`.
 package struct ClusterProblem: Hashable, Codable, Sendable {
     package let message: Message
     package var credentialIDs: [CredentialID] = []
@@ -18,7 +19,7 @@ package struct ClusterProblem: Hashable, Codable, Sendable {
 /// Each alarm is sent by one node, so that the webhook receives it once. The console shows all alarms no matter which
 /// node serves it, but omits those that are only a consequence of another.
 package struct Diagnosis: Sendable {
-    /// The other reasons not to be ready show as alarms about the store or the apps.
+    /// The readiness failures that are not already covered by a store or app alarm.
     private static let nodeLevelReasons: Set<NodeHealth.ReasonNotReady> = [.draining, .stuck, .outOfSync]
 
     package let snapshot: Snapshot
@@ -41,7 +42,7 @@ package struct Diagnosis: Sendable {
 
     // MARK: The webhook
 
-    /// The alarms that this node has to send, the most serious first.
+    /// The alarms that this node has to send, most serious first.
     package var alarms: [Alarm] {
         guard !snapshot.node.isDraining else { return [] }
         let shared = reportsOnApps ? posted.shared : []
@@ -57,7 +58,7 @@ package struct Diagnosis: Sendable {
 
     // MARK: The console
 
-    /// Everything that is wrong in the cluster, the most serious first.
+    /// Everything that is wrong in the cluster, most serious first.
     ///
     /// - Parameter status: The status of `snapshot` at `now`.
     package func problems(in status: NodeStatus) -> [ClusterProblem] {
@@ -97,7 +98,9 @@ package struct Diagnosis: Sendable {
         return alarms
     }
 
-    /// Several nodes may report the same problem, and a later version may send a form that does not decode.
+    /// The problems posted by all nodes, without duplicates.
+    ///
+    /// Entries that fail to decode are skipped, because they may come from a newer version.
     private var allPostedProblems: [ClusterProblem] {
         let local = (posted.own + posted.shared).map(ClusterProblem.init)
         let encoded = snapshot.node.peers.flatMap(\.problems)
@@ -127,7 +130,7 @@ extension ClusterAlarm {
         }
     }
 
-    /// The alarm without WeChat's rid and libcurl's error text, which would crowd the headline.
+    /// The alarm without WeChat's rid and libcurl's error text, which would clutter the summary.
     ///
     /// The history has both.
     fileprivate var withoutCallDetails: ClusterAlarm {

@@ -10,7 +10,9 @@ final class NodeAlarms: Sendable {
     private struct AddressRejection {
         let app: AppID
         let failure: FetchFailure
-        /// The alarm ends then, because there may never be another call that clears it.
+        /// When the alarm expires.
+        ///
+        /// It needs an expiry because there may never be another call that clears it.
         let until: Instant
 
         var alarm: ClusterAlarm { .addressRejected(CredentialID(app), failure) }
@@ -18,7 +20,7 @@ final class NodeAlarms: Sendable {
 
     /// `scripts.lua` ignores a node whose entry exceeds 8 KB, which is about 6 KB before encryption and Base64.
     static let maxHeartbeatBytes = 4000
-    /// More would never fit, and the heartbeat is made on the thread of the node's loop.
+    /// Limits the encoding work on the loop's thread, since more alarms would not fit anyway.
     private static let maxHeartbeatAlarms = 8
 
     let board = AlarmBoard()
@@ -39,11 +41,11 @@ final class NodeAlarms: Sendable {
 
     /// The value of `Member.problems`: as many of this node's own alarms as fit.
     ///
-    /// Every topic gets one place before any gets a second.
+    /// The most serious alarm from each topic is included first, followed by the rest.
     var forHeartbeat: [String] {
         let topics = posted.own.sortedBySeverity.grouped(by: \.subject.topic)
         let ranked = topics.map { $0[0] } + topics.flatMap { $0.dropFirst() }
-        // A failing webhook cannot announce itself, so that alarm must not be cut off.
+        // A failing webhook cannot deliver its own alarm, so make sure that alarm is included.
         let webhookFirst = ranked.filter(\.isWebhookFailure) + ranked.filter { !$0.isWebhookFailure }
 
         var problems = webhookFirst.prefix(Self.maxHeartbeatAlarms).map(ClusterProblem.init)

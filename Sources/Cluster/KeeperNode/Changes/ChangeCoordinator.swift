@@ -93,7 +93,7 @@ struct ChangeCoordinator: Sendable {
 
     /// Waits for a fresh list of nodes, because the last tick may have missed a node that has just started.
     ///
-    /// A node that the next tick does not list either will read the change before it starts listening.
+    /// If a node is still not listed after the next tick, it will read the change before it starts listening.
     private func stateAfterNextTick() async -> NodeState {
         let start = clock.now
         let state = await withTimeout(Self.tickTimeout) {
@@ -104,7 +104,8 @@ struct ChangeCoordinator: Sendable {
 
     /// Whether the node has applied the change or is known to be down.
     ///
-    /// A node that is missing in the store may only be cut off from the store, and still accept a revoked key.
+    /// A node that is listed as missing may just have lost its connection to the store, and could still accept a
+    /// revoked key.
     private func isUpToDateOrDown(_ other: SeenMember, for header: RegistryEntry.Header) async -> Bool {
         if await peers.hasApplied(header, at: other.member, timeout: Self.peerTimeout) { return true }
         guard other.isMissing else { return false }

@@ -6,7 +6,7 @@ import Threads
 /// Raises the alarms about this node's registry.
 struct RegistryMonitor: Sendable {
     private static let period = Duration.seconds(1)
-    /// When the store returns, the node's ticks may succeed a moment before the registrar tries again.
+    /// When the store recovers, the node's ticks may succeed shortly before the registrar retries.
     private static let gracePeriod = Duration.seconds(3)
 
     let registrar: Registrar
@@ -24,7 +24,7 @@ struct RegistryMonitor: Sendable {
                 failures.append(.unsaved(error))
             }
 
-            // An outage of the whole store has an alarm of its own.
+            // A complete store outage has its own alarm.
             let storeError = node.isStoreWorking ? state.storeError : nil
             if let error = debouncer.debounce(storeError, at: .now) {
                 failures.append(.outOfSync(error))

@@ -1,10 +1,10 @@
-/// What has happened in the cluster, newest first.
+/// The cluster's event history, newest first.
 package struct History: Sendable {
-    /// The changes of leader.
+    /// Leadership changes.
     package var terms: [HistoryEntry]
-    /// The events of tokens and tickets.
+    /// Token and ticket events.
     package var rotations: [HistoryEntry]
-    /// The changes to apps and clients, with their authors.
+    /// App and client changes, with their authors.
     package var changes: [HistoryEntry]
 
     package init(terms: [HistoryEntry] = [], rotations: [HistoryEntry] = [], changes: [HistoryEntry] = []) {

@@ -1,10 +1,10 @@
 package import KeeperCore
 
-/// One event of the history, in its stored form.
+/// A history event in its stored form.
 ///
 /// The property names are its JSON keys.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct HistoryEntry: Codable, Equatable, Sendable {
     /// The values of `type` in `GET /history` and in the audit log.
     package enum Kind: String, Codable, Sendable {
@@ -27,7 +27,7 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package var atMs: Int64 = 0
     /// The node that recorded it.
     package var node = ""
-    /// The client that made an operator's request.
+    /// The client that requested the operation.
     package var client: String?
     /// The term that began or ended.
     package var epoch: Epoch?
@@ -40,7 +40,9 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     /// How long the call to WeChat took.
     package var tookMs: Int64?
 
-    /// Creates an entry whose time and node are filled in when it is recorded.
+    /// Creates an entry.
+    ///
+    /// The time and node are filled in when it is recorded.
     package init(
         _ event: HistoryEvent,
         client: String? = nil,

@@ -24,7 +24,7 @@ struct HistoryReader: Sendable {
 
     /// See `NodeAPI.history(of:limit:)`.
     func read(of app: AppID?, limit: Int) async throws(StoreError) -> History {
-        // The entries of one app may be anywhere in the list.
+        // An app's entries may be anywhere in the list.
         let needsAllEntries = app != nil || limit > Self.shortLength
         let length = needsAllEntries ? Self.fullLength : Self.shortLength
         var history = try await reads.value(for: length) { await load(length: length) }.get()

@@ -7,7 +7,7 @@ import Storage
 /// Adds this node's entries to the cluster's history in the background.
 ///
 /// While the store is unavailable, entries wait in bounded queues that drop the oldest entry when full. Each list has
-/// its own queue, so that frequent rotations cannot push out the rare changes of leader.
+/// its own queue, so that frequent rotations cannot push out the rarer leadership changes.
 struct HistoryWriter: Sendable {
     private static let timeout = Duration.seconds(2)
     private static let retryPause = Duration.seconds(1)

@@ -45,7 +45,7 @@ struct ActionPerformer: Sendable {
         }
     }
 
-    /// Adds to a tick what the core does not know about this node.
+    /// Fills in the tick's node details, which the core does not have.
     private func addingShellState(to command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
         tick.member.inventoryDigest = inventories.digest

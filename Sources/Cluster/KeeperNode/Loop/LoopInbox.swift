@@ -1,10 +1,10 @@
 import KeeperConfiguration
 import KeeperCore
 
-/// The queue in front of the `NodeLoop`, and the only way to reach it.
+/// The `NodeLoop`'s input queue.
 ///
-/// Responses come through streams instead of continuations, because a task that waits on a stream resumes as soon as
-/// it is cancelled.
+/// All access to the loop goes through this queue. Responses use streams instead of continuations, because a task that
+/// waits on a stream resumes as soon as it is cancelled.
 struct LoopInbox: Sendable {
     /// The node's state after an event.
     struct Progress: Sendable {

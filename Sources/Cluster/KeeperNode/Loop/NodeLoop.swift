@@ -3,7 +3,7 @@ import KeeperCore
 import NIOCore
 import Synchronization
 
-/// Feeds events to the core and performs its actions, without making any decisions itself.
+/// Feeds events to the core and performs the actions that it returns.
 ///
 /// The loop only ever waits for its next input. Each action that needs I/O runs in a child task, and its result comes
 /// back as one event.
@@ -150,7 +150,9 @@ struct NodeLoop: Sendable {
         observers = stillWaiting
     }
 
-    /// Moves the timer, but only to an earlier time, because waking up too soon is harmless.
+    /// Reschedules the timer if `moment` is earlier.
+    ///
+    /// There is no need to postpone it, because waking up early does no harm.
     private mutating func setTimer(to moment: Instant) {
         let scheduledMoment = timer?.firesAt ?? .never
         guard moment < scheduledMoment else { return }

@@ -65,9 +65,9 @@ extension ClusterAlarm {
                 ),
                 advice: Localized(
                     en: """
-                        copy apps and clients from one node to all the others, then reload (systemctl reload wxkeeper)
+                        copy apps and clients from one node to all the others, then reload (`systemctl reload wxkeeper`)
                         """,
-                    zh: "请以一个节点为准，把 apps 和 clients 复制到其他节点，然后重新加载（systemctl reload wxkeeper）"
+                    zh: "请以一个节点为准，把 apps 和 clients 复制到其他节点，然后重新加载（`systemctl reload wxkeeper`）"
                 )
             )
         case .nodeMissing(let node, let silence):

@@ -20,8 +20,8 @@ extension Difference.Kind {
                     zh: "应用 \(item.name) 的 AppSecret 在节点 \(here) 和 \(there) 上不一致"
                 ),
                 advice: Localized(
-                    en: "set the current AppSecret on every node, then reload (systemctl reload wxkeeper)",
-                    zh: "请在所有节点上填写最新的 AppSecret，然后重新加载（systemctl reload wxkeeper）"
+                    en: "set the current AppSecret on every node, then reload (`systemctl reload wxkeeper`)",
+                    zh: "请在所有节点上填写最新的 AppSecret，然后重新加载（`systemctl reload wxkeeper`）"
                 )
             )
         case .unequal(.app(let app), _):
@@ -33,8 +33,8 @@ extension Difference.Kind {
                     zh: "应用 \(app) 的配置在节点 \(here) 和 \(there) 上不一致"
                 ),
                 advice: Localized(
-                    en: "make its entry under apps the same on every node, then reload (systemctl reload wxkeeper)",
-                    zh: "请统一各节点 apps 中该应用的配置，然后重新加载（systemctl reload wxkeeper）"
+                    en: "make its entry under apps the same on every node, then reload (`systemctl reload wxkeeper`)",
+                    zh: "请统一各节点 apps 中该应用的配置，然后重新加载（`systemctl reload wxkeeper`）"
                 )
             )
         case .unequal(.client(let client), .keys):
@@ -47,11 +47,11 @@ extension Difference.Kind {
                 ),
                 advice: Localized(
                     en: """
-                        configure the same keys on every node, then reload (systemctl reload wxkeeper). An old key \
+                        configure the same keys on every node, then reload (`systemctl reload wxkeeper`). An old key \
                         stays valid as long as any node lists it
                         """,
                     zh: """
-                        请在所有节点上配置相同的密钥，然后重新加载（systemctl reload wxkeeper）。\
+                        请在所有节点上配置相同的密钥，然后重新加载（`systemctl reload wxkeeper`）。\
                         只要还有节点保留旧密钥，旧密钥就仍然有效
                         """
                 )
@@ -67,9 +67,9 @@ extension Difference.Kind {
                 advice: Localized(
                     en: """
                         configure the same "can", "apps", "calls" and "from" lists on every node, then reload \
-                        (systemctl reload wxkeeper)
+                        (`systemctl reload wxkeeper`)
                         """,
-                    zh: "请统一各节点上该客户端的 can、apps、calls 和 from，然后重新加载（systemctl reload wxkeeper）"
+                    zh: "请统一各节点上该客户端的 can、apps、calls 和 from，然后重新加载（`systemctl reload wxkeeper`）"
                 )
             )
         case .unequal(.client(let client), .settings):
@@ -81,8 +81,8 @@ extension Difference.Kind {
                     zh: "客户端 \(client) 的限流配置在节点 \(here) 和 \(there) 上不一致"
                 ),
                 advice: Localized(
-                    en: "configure the same limits on every node, then reload (systemctl reload wxkeeper)",
-                    zh: "请统一各节点上该客户端的 limits，然后重新加载（systemctl reload wxkeeper）"
+                    en: "configure the same limits on every node, then reload (`systemctl reload wxkeeper`)",
+                    zh: "请统一各节点上该客户端的 limits，然后重新加载（`systemctl reload wxkeeper`）"
                 )
             )
         case .unknown:
@@ -117,11 +117,11 @@ extension Inventory.Item {
                 ),
                 advice: Localized(
                     en: """
-                        configure the same apps on every node, then reload (systemctl reload wxkeeper). Tokens are \
+                        configure the same apps on every node, then reload (`systemctl reload wxkeeper`). Tokens are \
                         renewed only for apps that are configured on the leader
                         """,
                     zh: """
-                        请统一各节点的 apps，然后重新加载（systemctl reload wxkeeper）。\
+                        请统一各节点的 apps，然后重新加载（`systemctl reload wxkeeper`）。\
                         只有 leader 上配置了的应用才会刷新 token
                         """
                 )
@@ -136,11 +136,11 @@ extension Inventory.Item {
                 ),
                 advice: Localized(
                     en: """
-                        configure the same clients on every node, then reload (systemctl reload wxkeeper). A removed \
+                        configure the same clients on every node, then reload (`systemctl reload wxkeeper`). A removed \
                         client's key stays valid as long as any node lists it
                         """,
                     zh: """
-                        请统一各节点的 clients，然后重新加载（systemctl reload wxkeeper）。\
+                        请统一各节点的 clients，然后重新加载（`systemctl reload wxkeeper`）。\
                         只要还有节点没删除该客户端，它的密钥就仍然有效
                         """
                 )

@@ -14,12 +14,12 @@ extension DirectoryChange {
             )
         case .rotatedKey(let id, grace: .zero):
             Localized(
-                en: "\(author) rotated the key of client \(id) and revoked the old key immediately",
+                en: "\(author) rotated the key for client \(id) and revoked the old key immediately",
                 zh: "\(author) 更换了客户端 \(id) 的密钥，旧密钥立即失效"
             )
         case .rotatedKey(let id, let grace):
             Localized(
-                en: "\(author) rotated the key of client \(id) with a grace period of \(grace)",
+                en: "\(author) rotated the key for client \(id) with a grace period of \(grace)",
                 zh: "\(author) 更换了客户端 \(id) 的密钥，旧密钥 \(grace)后失效"
             )
         case .revokedClient(let id):
@@ -27,7 +27,7 @@ extension DirectoryChange {
         case .addedApp(let id):
             Localized(en: "\(author) added app \(id)", zh: "\(author) 添加了应用 \(id)")
         case .editedApp(let id, keys: ["secret"]):
-            Localized(en: "\(author) changed the secret of app \(id)", zh: "\(author) 更新了应用 \(id) 的 AppSecret")
+            Localized(en: "\(author) changed the secret for app \(id)", zh: "\(author) 更新了应用 \(id) 的 AppSecret")
         case .editedApp(let id, let keys):
             Localized(
                 en: "\(author) changed app \(id)\(Self.list(keys))",

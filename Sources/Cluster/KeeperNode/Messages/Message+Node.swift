@@ -2,7 +2,7 @@ package import KeeperCore
 package import Localization
 import Storage
 
-/// What the node's loop and its background work write to the log.
+/// Log messages from the node's loop and its background tasks.
 extension Message {
     // MARK: Other nodes
 
@@ -144,8 +144,8 @@ extension Message {
                 zh: "节点 \(node) 刚才连不上微信，或出口 IP 被拒绝"
             ),
             advice: Localized(
-                en: "run wxkeeper check --live on that node",
-                zh: "请在该节点上运行 wxkeeper check --live"
+                en: "run `wxkeeper check --live` on that node",
+                zh: "请在该节点上运行 `wxkeeper check --live`"
             )
         )
     }

@@ -7,9 +7,10 @@ extension Inventory {
     private static let labelKeys = ["name", "kind"]
     private static let permissionKeys = ["can", "apps", "calls", "from"]
 
-    /// Hashes the settings of apps and clients, regardless of the order of lists and of where secrets are stored.
+    /// Hashes the app and client settings.
     ///
-    /// An app's `name` and `kind` are left out, since they are only labels.
+    /// List order and where secrets are stored do not affect the result. An app's `name` and `kind` are left out, since
+    /// they are only labels.
     init(apps: [App], clients: [Client], keyring: Keyring) {
         func hash(_ settings: [String: JSONValue]) -> Fingerprint {
             keyring.inventoryHash(of: [JSONValue.mapping(settings).canonicalText])
@@ -43,7 +44,7 @@ extension Inventory {
 extension JSONValue {
     /// The value with its keys and lists sorted.
     ///
-    /// Nodes of different versions compare hashes of this text, so its format must not change.
+    /// Nodes running different versions compare hashes of this text, so its format must not change.
     fileprivate var canonicalText: String {
         switch self {
         case .null:

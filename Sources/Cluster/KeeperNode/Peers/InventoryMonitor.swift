@@ -4,7 +4,7 @@ import Storage
 import Synchronization
 import Threads
 
-/// Finds the differences between this node's configured apps and clients and those of the other nodes.
+/// Detects differences between this node's app and client configuration and its peers'.
 ///
 /// Every heartbeat carries a digest. We ask a peer for its whole `Inventory` only if its digest differs from ours,
 /// because an inventory can have thirty thousand items. During a store outage, we have to ask for the digests too.
@@ -52,13 +52,15 @@ final class InventoryMonitor: Sendable {
     /// The digest of this node's inventory.
     var digest: Fingerprint { source.withLock { $0.digest } }
 
-    /// This node's inventory, built in time proportional to the number of apps and clients.
+    /// This node's inventory.
+    ///
+    /// - Complexity: O(n) in the number of apps and clients.
     var inventory: Inventory {
         let source = source.withLock { $0 }
         return Inventory(apps: source.apps, clients: source.clients, keyring: keyring)
     }
 
-    /// Switches to the apps and clients of a reloaded configuration.
+    /// Switches to the apps and clients from a reloaded configuration.
     func configure(_ configuration: Configuration) {
         let next = Source(configuration, keyring: keyring)
         source.withLock { $0 = next }

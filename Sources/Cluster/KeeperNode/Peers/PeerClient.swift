@@ -11,7 +11,7 @@ import Storage
 struct PeerClient: Sendable {
     /// A difference must appear in the console within ten seconds, even if its details are unknown.
     private static let inventoryTimeout = Duration.seconds(5)
-    /// The first attempt may be rejected for its timestamp, which tells us the other node's time.
+    /// Allows one retry, because a node that rejects our timestamp replies with the time to use.
     private static let maxAttempts = 2
 
     private let keyring: Keyring

@@ -3,8 +3,8 @@ import KeeperCore
 
 /// An approximation of Unix time, so that nodes usually agree on it.
 ///
-/// Unlike the system's clock, it is never set back. That would make old requests valid again after their nonces have
-/// been discarded.
+/// Unlike the system clock, it never goes backwards. If it did, old requests would become valid again after their
+/// nonces had been discarded.
 struct PeerClock {
     private let wallTimeAtStart = Instant.seconds(Date.now.timeIntervalSince1970)
     private let start = ContinuousClock.now

@@ -7,7 +7,7 @@ import KeeperRegistry
 /// request nor forge a reply. Replays fail too: a request is accepted only once and by one process, and a reply can be
 /// decrypted only for its own request.
 ///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 struct PeerRequest: Codable {
     enum Operation: Codable {
         case refresh(RefreshRequest)
@@ -20,9 +20,9 @@ struct PeerRequest: Codable {
         /// The sender has written this entry to the store, and is waiting for the recipient to apply it.
         case catchUp(RegistryEntry.Header)
 
-        /// The size limit of the reply.
+        /// The maximum reply size.
         ///
-        /// An inventory takes up to 250 bytes for each of 30 000 apps and clients.
+        /// An inventory can have 30,000 apps and clients, at up to 250 bytes each.
         var maxReplyBytes: Int {
             switch self {
             case .inventory: 16 << 20
@@ -56,6 +56,6 @@ struct PeerRequest: Codable {
     /// The context in which the reply to this request is encrypted.
     var replyContext: String { "reply \(nonce)" }
 
-    /// What both sides derive their keyring for.
+    /// The label that both sides use to derive their keyring.
     static func purpose(in cluster: String) -> String { "peers \(cluster)" }
 }

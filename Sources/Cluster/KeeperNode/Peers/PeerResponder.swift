@@ -13,7 +13,7 @@ package final class PeerResponder: Sendable {
     package static let path = "/internal/refresh"
     package static let maxRequestBytes = 2048
 
-    /// A request is valid this long before and after its time.
+    /// The maximum difference between a request's timestamp and our clock.
     private static let tolerance = Duration.seconds(60)
 
     private let node: any NodeAPI
@@ -29,7 +29,7 @@ package final class PeerResponder: Sendable {
         keyring = node.keyring.derived(for: PeerRequest.purpose(in: cluster))
     }
 
-    /// Returns the encrypted reply, or nil unless the body is a new request from a node of this cluster.
+    /// Returns the encrypted reply, or nil if the request is a replay or did not come from a node in this cluster.
     package func respond(to body: [UInt8]) async -> [UInt8]? {
         guard let request = decrypt(body) else { return nil }
         guard request.recipient == node.state.me.incarnation else { return encrypt(.wrongRecipient, for: request) }

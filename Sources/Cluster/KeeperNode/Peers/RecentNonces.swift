@@ -16,7 +16,7 @@ struct RecentNonces {
         self.retention = retention
     }
 
-    /// Remembers a nonce, or returns false if it was seen before or there is no room for it.
+    /// Records a nonce, or returns false if it is a duplicate or the set is full.
     mutating func admit(_ nonce: UInt64, at now: Instant) -> Bool {
         if now - currentSince > retention {
             previous = current

@@ -17,7 +17,7 @@ final class Reporter: Sendable {
     private let directory: CurrentDirectory
     private let history: HistoryWriter
     private let logger: Logger
-    /// The errcode of each credential whose last fetch failed, or zero if WeChat returned none.
+    /// The last errcode for each failing credential, or zero if WeChat did not return one.
     private let lastErrcodes = Mutex<[CredentialID: Int]>([:])
 
     init(node: NodeName, isSingleNode: Bool, directory: CurrentDirectory, history: HistoryWriter, logger: Logger) {

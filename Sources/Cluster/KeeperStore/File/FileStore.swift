@@ -6,7 +6,7 @@ package import Logging
 import NIOCore
 import Threads
 
-/// The store of a single node without Redis: a `MemoryStore` that saves its records and history in one encrypted file.
+/// The single-node store: a `MemoryStore` that saves its records and history in one encrypted file.
 ///
 /// A record is on disk before it appears in any reply. The lease is not saved, and ticks never wait for the disk.
 package actor FileStore: Store {
@@ -64,7 +64,7 @@ package actor FileStore: Store {
     /// The secret that a single node uses in place of `cluster.secret`.
     package nonisolated var secret: Secret { file.secret }
 
-    /// The secret that a single node has left in `folder`, or nil if there is none or it cannot be read.
+    /// Reads the single-node secret from `folder`, or returns nil if it is missing or unreadable.
     package static func secret(in folder: String) -> Secret? {
         try? StateFile.readSecret(in: folder)
     }

@@ -7,7 +7,7 @@ import Synchronization
 
 /// The file behind `FileStore`: JSON lines, encrypted as a whole and replaced atomically.
 ///
-/// Its folder also holds the `secret` for the encryption, and a lock that keeps other processes out.
+/// Its folder also holds the encryption `secret`, and a lock that keeps other processes out.
 final class StateFile: Sendable {
     struct Contents {
         var records: [CredentialID: Record] = [:]
@@ -17,7 +17,7 @@ final class StateFile: Sendable {
 
     /// One line of the file.
     ///
-    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+    /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
     private enum Entry: Codable {
         case record(CredentialID, Record)
         case history([HistoryList: [Data]])
@@ -41,7 +41,7 @@ final class StateFile: Sendable {
     private let lockFile: OpenFile
     /// Writes run on this queue, because they block.
     private let queue = DispatchQueue(label: "state-file")
-    /// The last encoding of each record, because encoding thousands of them takes longer than writing them.
+    /// Caches each record's JSON, because encoding thousands of records takes longer than writing them.
     private let encodedRecords = Mutex<[CredentialID: EncodedRecord]>([:])
 
     /// Takes the lock, then reads or creates the secret.
@@ -80,7 +80,7 @@ final class StateFile: Sendable {
 
     /// Returns empty contents if the file is missing, and nil if it is corrupt.
     ///
-    /// Throws if the file cannot be read, because it may still be intact.
+    /// A read error is thrown instead of being treated as corruption, because the file may still be intact.
     func read() throws(StoreError) -> Contents? {
         guard let encrypted = try Self.readIfPresent(folder + "/state") else { return Contents() }
         guard let plain = keyring.decrypt([UInt8](encrypted), context: Self.context) else { return nil }

@@ -3,7 +3,7 @@ import FoundationEssentials
 import KeeperCore
 import RedisClient
 
-/// One key of a mirror, with the value and TTL that it should have in Redis.
+/// A mirror key, with the value and TTL that it should have in Redis.
 struct MirrorEntry {
     let key: String
     let value: String
@@ -13,7 +13,7 @@ struct MirrorEntry {
         ["SET", key, value, "PX", "\(ttlMilliseconds)"]
     }
 
-    /// The entries of a mirror, or none if it has no unexpired token.
+    /// Returns a mirror's entries, or an empty array if its token is missing or has expired.
     static func all(of mirror: TokenMirror) -> [MirrorEntry] {
         let ttl = mirror.timeLeft.milliseconds
         guard let token = mirror.token, ttl > 0 else { return [] }

@@ -6,12 +6,14 @@ package import RedisClient
 package import Storage
 import Threads
 
-/// The store of a cluster, which runs `scripts.lua` on one Redis server at a fixed address or found through Sentinel.
+/// The Redis-backed store that a cluster uses.
 ///
-/// `ScriptRunner` carries out the commands. This type turns their errors into `StoreError`s, which are safe to show,
-/// the background work.
+/// It runs `scripts.lua` on a single server, either at a fixed address or discovered through Sentinel.
+///
+/// `ScriptRunner` executes the commands. This type runs the background tasks and converts errors to `StoreError`s,
+/// which are safe to show.
 package final class RedisStore: Store {
-    /// What `INFO` said on one connection.
+    /// The `INFO` output for one connection.
     private struct CachedInfo {
         let info: ServerInfo
         let connectionID: UInt64
@@ -79,7 +81,8 @@ package final class RedisStore: Store {
 
     /// The session from which other modules get their connections.
     ///
-    /// While `run()` runs, it follows the master, and its budget follows `maxmemory` within a second or two.
+    /// While `run()` is active, the session follows the master, and its budget adjusts to `maxmemory` within a second
+    /// or two.
     package var session: RedisSession { runner.session }
 
     /// Uses these certificates for new connections to the server and to every sentinel.

@@ -47,7 +47,7 @@ import Threads
         return try outcome.get()
     }
 
-    /// Confirms all calls with one `WAIT`, within the deadline of the oldest.
+    /// Confirms all calls with a single `WAIT`, using the oldest call's deadline.
     private static func send(_ batch: [Request], over link: RedisLink) async throws(RedisError) -> [Bool] {
         let deadline = batch[0].deadline
         let connection = try await link.connection(before: deadline)

@@ -3,7 +3,7 @@ import RedisClient
 import Storage
 import Synchronization
 
-/// Runs the commands of `Store` on a `RedisSession`.
+/// Runs `Store` commands on a `RedisSession`.
 ///
 /// Only the protocol's commands use the main link. Anything that may be slow or may block uses another link, so that it
 /// cannot make the node lose the lease.
@@ -17,7 +17,7 @@ final class ScriptRunner: Sendable {
     let backgroundLink: RedisLink
 
     private let subscriptionLink: RedisLink
-    /// Nil without Sentinel.
+    /// Nil if Sentinel is not used.
     private let replicaWait: ReplicaWait?
     private let logger: TopicLogger
     private let hasMirrored = Atomic(false)
@@ -93,7 +93,7 @@ final class ScriptRunner: Sendable {
         }
     }
 
-    /// Runs a script that may be slow on the background link, where it cannot hold up the protocol.
+    /// Runs a potentially slow script on the background link, where it cannot hold up the protocol.
     @discardableResult
     func runInBackground(
         _ script: ScriptCall,
@@ -127,7 +127,7 @@ final class ScriptRunner: Sendable {
 
     // MARK: Mirrors
 
-    /// Whether it has ever had a mirror to write or to delete.
+    /// Whether the runner has ever been asked to write or delete a mirror.
     var hasMirrors: Bool {
         hasMirrored.load(ordering: .relaxed)
     }
@@ -151,9 +151,8 @@ final class ScriptRunner: Sendable {
 
     /// Finds the entries that need rewriting.
     ///
-    /// Redis does the comparison, so an entry that is up to date needs neither a write nor a reply of its own. If
-    /// Redis rejects the comparison of a batch, for example because one of its keys is denied, the whole batch
-    /// counts as damaged.
+    /// The comparison runs in Redis, so up-to-date entries are neither transferred back nor rewritten. If Redis rejects
+    /// a batch, for example because one of its keys is denied, the whole batch is treated as stale.
     private func staleEntries(
         among entries: [MirrorEntry],
         on connection: RedisConnection,

@@ -2,7 +2,9 @@ import Localization
 import Logging
 import Synchronization
 
-/// Logs a message only if it differs from the last one on its topic, for conditions that are checked repeatedly.
+/// Logs a message only if it differs from the last one on its topic.
+///
+/// Use this for conditions that are checked repeatedly.
 final class TopicLogger: Sendable {
     enum Topic {
         case address

@@ -145,7 +145,7 @@ local function newestChange()
   return position(newest[2])
 end
 
--- The ids of the credentials that changed after a position, and the next cursor.
+-- Returns the ids of the credentials that changed after a position, and the next cursor.
 local function readChanges(after, pageSize)
   local ids, cursor = {}, newestChange()
   if after == '' then return ids, cursor end
@@ -160,7 +160,7 @@ end
 
 -- Records ------------------------------------------------------------------------------------------------------------
 
--- The field `token` holds the encrypted credential, and `failure` the encrypted failure of the last call. Records are
+-- The `token` field holds the encrypted credential, and `failure` holds the last call's encrypted failure. Records are
 -- never deleted, even when their app is removed from the configuration.
 local function readRecord(key)
   local record = readHash(key, { 'version', 'token', 'failure', 'call', 'window', 'doubt' })
@@ -300,7 +300,7 @@ local function isMirrored(key, expected, ttl)
   return left >= 0 and math.abs(left - ttl) <= 2000
 end
 
--- Takes a value and a TTL for each mirror key, and returns one digit per key, which is 1 if the key is up to date.
+-- Takes a value and a TTL for each mirror key. Returns one digit per key: 1 if it is up to date, otherwise 0.
 function scripts.compare(...)
   local expected, marks = { ... }, {}
   for index = 1, #KEYS - 3 do

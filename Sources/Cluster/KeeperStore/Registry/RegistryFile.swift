@@ -25,7 +25,9 @@ package final class RegistryFile: Sendable {
     }
 
     private static let name = "registry"
-    /// In a cluster, the first line of the file is this prefix and the cluster's name, which decryption depends on.
+    /// In a cluster, the file's first line is this prefix followed by the cluster name.
+    ///
+    /// The name is needed to decrypt the rest.
     private static let headerPrefix = "cluster: "
     private static let newline = UInt8(ascii: "\n")
     private static let writeTimeout = Duration.seconds(2)
@@ -33,7 +35,9 @@ package final class RegistryFile: Sendable {
     private let folder: String
     /// Empty for a single node.
     private let cluster: String
-    /// Not yet derived, because the file may have been written under another cluster's name.
+    /// The root keyring.
+    ///
+    /// Keys are derived on demand, because the file may have been written under a different cluster name.
     private let keyring: Keyring
     /// Writes run on this queue, because they block.
     private let queue = DispatchQueue(label: "registry-file")
@@ -104,12 +108,12 @@ package final class RegistryFile: Sendable {
         return (String(utf8: Array(name)), Data(bytes[(end + 1)...]))
     }
 
-    /// The secrets that this node may have encrypted the file with, when it belonged to `cluster` or was a single node.
+    /// The keyrings that this node may have used earlier, either in `writtenCluster` or as a single node.
     private func formerKeyrings(ofCluster writtenCluster: String) -> [Keyring] {
         guard !cluster.isEmpty else { return [] }
         // Do not try the current secret for another cluster, or its apps and clients could be imported by accident.
         guard writtenCluster.isEmpty else { return [keyring.secondary].compactMap(\.self) }
-        // A single node's secret is still in the folder, or has become the cluster's.
+        // The single-node secret is either still in the folder or now used as the cluster secret.
         return [FileStore.secret(in: folder).map { Keyring($0) }, keyring].compactMap(\.self)
     }
 

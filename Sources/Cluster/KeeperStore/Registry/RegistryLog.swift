@@ -2,10 +2,10 @@ package import KeeperCore
 import RedisClient
 package import Storage
 
-/// The Redis list through which nodes exchange the registry's entries, encrypted and oldest first.
+/// The Redis list that nodes use to exchange registry entries.
 ///
-/// The list is only a transport. Redis may lose it or roll back to an older version, which a reader detects because its
-/// `Position` no longer matches.
+/// Entries are encrypted and stored oldest first. The list is only a transport, and Redis may lose it or roll it back.
+/// A reader detects this because its `Position` no longer matches.
 package struct RegistryLog: Sendable {
     /// How far a node has read.
     package struct Position: Equatable, Sendable {

@@ -6,7 +6,7 @@ import KeeperNode
 
 /// Caches the health response, because the endpoint is unauthenticated and computing it checks every app.
 actor HealthCache {
-    // A response is cached far longer than it takes to compute: 2 ms with one app, and 250 ms with 10 000.
+    // Cache a response for much longer than it takes to compute. The TTL is 2 ms with one app, and 250 ms with 10,000.
     private static let minTTL = Duration.milliseconds(2)
     private static let ttlPerCredential = Duration.microseconds(25)
 
@@ -18,7 +18,9 @@ actor HealthCache {
         self.node = node
     }
 
-    /// Freshness is judged by the time of the request, so all requests that waited for a response share it.
+    /// Returns the cached response if it was fresh when the request arrived.
+    ///
+    /// Requests that queued up while a response was being computed therefore share it.
     func response(askedAt: Instant) -> Response {
         if let latest, askedAt < validUntil {
             return latest

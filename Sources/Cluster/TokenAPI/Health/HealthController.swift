@@ -16,7 +16,7 @@ struct HealthController: Sendable {
         cache = HealthCache(node: node)
     }
 
-    /// `GET /livez`: ignores Redis and WeChat, so that their outages never get a node restarted.
+    /// `GET /livez`: ignores Redis and WeChat, so that an outage in either never causes a restart.
     func liveness(_ request: Request, context: RouteContext) -> Response {
         let isAlive = node.now - node.state.lastEventAt < Schedule.stuckAfter
         return Response(json: ["alive": isAlive], status: isAlive ? .ok : .serviceUnavailable)

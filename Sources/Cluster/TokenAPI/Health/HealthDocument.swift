@@ -1,7 +1,9 @@
 import Basics
 import KeeperCore
 
-/// The body of `GET /readyz` and `GET /health`, whose fields mean the same as in `StatusDocument`.
+/// The response body for `GET /readyz` and `GET /health`.
+///
+/// See `StatusDocument` for the fields.
 struct HealthDocument: Encodable {
     struct AppCounts: Encodable {
         let total: Int

@@ -15,7 +15,7 @@ package enum RedisState: String, Codable, Sendable {
 
 /// The health of a credential.
 ///
-/// If several cases apply, the first and most serious one is used.
+/// If several cases apply, the most serious one is used. They are listed in that order.
 package enum CredentialCondition: String, Codable, Sendable, CaseIterable {
     /// There is no credential to serve.
     case missing

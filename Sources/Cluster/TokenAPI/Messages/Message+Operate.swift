@@ -1,7 +1,7 @@
 package import KeeperCore
 package import Localization
 
-/// The errors of `/operate`.
+/// Errors returned by the `/operate` routes.
 extension Message {
     package static let stepDownNoLeader = Message(
         code: "step-down.no-leader",

@@ -96,7 +96,7 @@ extension Message {
             code: "domain-not-allowed",
             severity: .warning,
             summary: Localized(
-                en: "\(host) is not in the js-domains of \(app)",
+                en: "\(host) is not listed in js-domains for \(app)",
                 zh: "\(host) 不在 \(app) 的 js-domains 中"
             ),
             advice: Localized(en: "add it if the site is yours", zh: "如果是自己的域名，请添加进去")
@@ -198,7 +198,7 @@ extension Message {
     package static let notAPeer = Message(
         code: "not-a-peer",
         severity: .warning,
-        summary: Localized(en: "the request is not from a node of this cluster", zh: "请求不是本集群的节点发出的"),
+        summary: Localized(en: "the request is not from a node in this cluster", zh: "请求不是本集群的节点发出的"),
         advice: Localized(
             en: "configure the same cluster.name and cluster.secret on every node",
             zh: "请确认各节点的 cluster.name 和 cluster.secret 一致"

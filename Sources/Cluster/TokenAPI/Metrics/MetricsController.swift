@@ -8,9 +8,9 @@ package import KeeperNode
 
 /// Serves metrics to Prometheus.
 package struct MetricsController: Sendable {
-    /// The values of the parameter `apps`: which credentials get series of their own.
+    /// The `apps` parameter, which selects the credentials that get their own series.
     private enum Scope: String, CaseIterable {
-        /// The unhealthy credentials that expire first. Listing all of 10 000 apps would create 50 000 series.
+        /// The unhealthy credentials that expire first. Listing everything would create 50,000 series for 10,000 apps.
         case unhealthy
         case all
     }
@@ -24,7 +24,7 @@ package struct MetricsController: Sendable {
     private let sources: [any MetricsSource]
     private let renderQueue: RenderQueue
 
-    /// Serves the node's own metrics, followed by those of `sources`.
+    /// Serves the node's own metrics, followed by the metrics from `sources`.
     package init(node: any NodeAPI, sources: [any MetricsSource], renderQueue: RenderQueue) {
         self.node = node
         self.sources = sources

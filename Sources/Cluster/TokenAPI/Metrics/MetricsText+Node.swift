@@ -4,7 +4,9 @@ import HTTPServer
 import KeeperCore
 import KeeperNode
 
-/// The metrics that come from the node; `MetricsController` adds those of the server.
+/// The node's metrics.
+///
+/// `MetricsController` adds the server's metrics.
 extension MetricsText {
     mutating func addState(of status: NodeStatus) {
         let health = status.health

@@ -6,7 +6,7 @@ package import KeeperConfiguration
 import KeeperCore
 import Localization
 
-/// Supplies the passes that a client with the permission `call` gets instead of tokens.
+/// Issues the passes that clients with the `call` permission get instead of tokens.
 ///
 /// The gateway implements it.
 package protocol PassProvider: Sendable {
@@ -38,8 +38,8 @@ struct DropInController: Sendable {
 
     /// WeChat returns 7200 regardless of a ticket's age, and SDKs rely on that.
     ///
-    /// silenceper subtracts 1500 and fails if too little is left. PowerWeChat subtracts 500 and treats a negative time
-    /// as "never expires".
+    /// The silenceper SDK subtracts 1500 and fails if too little is left. PowerWeChat subtracts 500 and treats a
+    /// negative time as "never expires".
     private static let minTicketSeconds = 1800
 
     let tokens: Tokens
@@ -62,14 +62,18 @@ struct DropInController: Sendable {
         return try grant(login, after: .success)
     }
 
-    /// Serves `POST /cgi-bin/stable_token`, or returns nil for `force_refresh`, which has to wait for the leader.
+    /// Serves `POST /cgi-bin/stable_token` from memory.
+    ///
+    /// Returns nil if `force_refresh` is set, because that request has to wait for the leader.
     func stableTokenFromMemory(_ request: ReadRequest) throws(APIError) -> JSONResponse? {
         let (parameters, isForced) = try stableTokenParameters(of: request)
         if isForced { return nil }
         return try grant(logIn(with: parameters, from: request.requester))
     }
 
-    /// `POST /cgi-bin/stable_token`, where `force_refresh` reports the current token and is never passed on to WeChat.
+    /// `POST /cgi-bin/stable_token`.
+    ///
+    /// `force_refresh` is treated as a report that the current token is invalid. It is never passed on to WeChat.
     func stableToken(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let read = try await ReadRequest(request, to: "/cgi-bin/stable_token", context: context)
         let (parameters, isForced) = try stableTokenParameters(of: read)
@@ -110,7 +114,9 @@ struct DropInController: Sendable {
         return try logIn(to: app.map { [$0] } ?? [], secret: secret, wrongSecretErrcode: 40_125, from: requester)
     }
 
-    /// Finds the app in `apps` that the secret is valid for, treating a key without permission as a wrong secret.
+    /// Finds the app in `apps` that the secret is valid for.
+    ///
+    /// A key that lacks the required permission is treated as a wrong secret.
     private func logIn(
         to apps: [App],
         secret: String,
@@ -200,7 +206,9 @@ struct DropInController: Sendable {
         return JSONResponse(json, epoch: reading.credential.epoch)
     }
 
-    /// Authorizes a ticket read, which needs one of our tokens, a pass, or a key with the `call` permission.
+    /// Authorizes a ticket read.
+    ///
+    /// `accessToken` must be one of our tokens, a pass, or a key with the `call` permission.
     private func app(authorizedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App {
         let directory = request.requester.directory
         if let id = tokens.owner(of: Token(accessToken)), let app = directory.app(id: id.rawValue) { return app }
@@ -212,7 +220,9 @@ struct DropInController: Sendable {
 }
 
 extension JSONWriter {
-    /// Only some WeChat responses start with these fields, and some SDKs treat any `errcode` in the others as a
+    /// A writer that starts with `errcode` 0 and `errmsg` "ok".
+    ///
+    /// Use this only where WeChat sends these fields too. In other responses, some SDKs treat any `errcode` as a
     /// failure.
     fileprivate static var success: JSONWriter {
         var json = JSONWriter()

@@ -7,10 +7,10 @@ import Basics
 /// produce a signature that WeChat rejects without saying why.
 struct PageParameter {
     private static let prefix = "url=".utf8
-    /// What every library escapes in a value: `#`, `%`, `&`, `+`, `;` and `=`.
+    /// The escapes that every URL encoder produces, for `#`, `%`, `&`, `+`, `;` and `=`.
     private static let standardEscapes = ["%23", "%25", "%26", "%2b", "%3b", "%3d"]
 
-    /// The value is in lower case, because an escape may be written in either case.
+    /// The value, lowercased because percent escapes are case-insensitive.
     private let value: [UInt8]
     private let isLastParameter: Bool
 
@@ -26,7 +26,7 @@ struct PageParameter {
         isLastParameter = index == fields.count - 1
     }
 
-    /// Whether the value means different pages depending on whether it was encoded, and we cannot tell if it was.
+    /// Whether we cannot tell if the value was encoded, and the two interpretations give different URLs.
     var isAmbiguous: Bool {
         if isDefinitelyEncoded { return false }
 

@@ -6,13 +6,13 @@ import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
 
-/// Signs pages and cards with a ticket, so that a program needs neither the ticket nor the algorithm.
+/// Signs pages and cards, so that clients do not have to handle tickets or implement the algorithm.
 struct SignatureController: Sendable {
     private static let maxURLBytes = 2048
 
     let tokens: Tokens
 
-    /// `GET /jssdk/config`: the arguments of `wx.config`, signed as in appendix 1 of WeChat's JS-SDK guide.
+    /// `GET /jssdk/config`: returns the arguments for `wx.config`, signed as in appendix 1 of WeChat's JS-SDK guide.
     func signPage(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         if PageParameter(inQuery: request.uri.query ?? "").isAmbiguous {
             throw APIError(.badRequest, .urlNotEncoded)
@@ -34,7 +34,7 @@ struct SignatureController: Sendable {
         return Response(JSONResponse(json, epoch: ticket.epoch))
     }
 
-    /// `GET /card/signature`: for `wx.addCard`, over the sorted values as in appendix 4 of the same guide.
+    /// `GET /card/signature`: signs the sorted values for `wx.addCard`, as in appendix 4 of the same guide.
     func signCard(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         let app = try context.app(named: context.query["appid"])
         let type = try app.ticketType(named: TicketType.card.rawValue)
@@ -53,7 +53,9 @@ struct SignatureController: Sendable {
         return Response(JSONResponse(json, epoch: ticket.epoch))
     }
 
-    /// Returns the URL without its fragment, and throws unless the app's `js-domains` allow it.
+    /// Returns the URL without its fragment.
+    ///
+    /// - Throws: If the URL is invalid or the app's `js-domains` do not allow it.
     private func page(at url: String, of app: App) throws(APIError) -> String {
         let page = String(utf8: url.utf8.prefix { $0 != UInt8(ascii: "#") })
         let ascii = page.percentEncoded(keeping: ":/?&=@[]%").lowercased()
@@ -76,9 +78,10 @@ struct SignatureController: Sendable {
     ///
     /// We sign `…&noncestr=N&timestamp=T&url=URL`, and nothing in that text is escaped. Take the URL
     /// `https://ours/?a&timestamp=1&url=https://evil/`. The page `https://evil/` can give WeChat the nonce
-    /// `N&timestamp=T&url=https://ours/?a` and the timestamp 1, which make the very same text.
+    /// `N&timestamp=T&url=https://ours/?a` and the timestamp 1, which produce exactly the same text.
     ///
-    /// Ordinary pages have a parameter `url` too, with a path or a percent-encoded address, so only two forms count.
+    /// Legitimate pages can also have a `url` parameter that holds a path or a percent-encoded address, so we reject
+    /// only the two patterns below.
     private func smugglesAnotherPage(_ url: String) -> Bool {
         let fields = url.split(separator: "&")
         return zip(fields, fields.dropFirst()).contains { previous, field in

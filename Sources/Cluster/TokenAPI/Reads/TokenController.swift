@@ -4,7 +4,7 @@ import KeeperConfiguration
 import KeeperCore
 import WeChatAPI
 
-/// Serves tokens and tickets to business servers, and accepts their reports of rejected tokens.
+/// Serves tokens and tickets to application servers, and accepts their reports of rejected tokens.
 struct TokenController: Sendable {
     private static let maxReportedTokenBytes = WeChatAPI.maxCredentialBytes
 

@@ -33,7 +33,7 @@ package final class Tokens: Sendable {
 
     /// Returns the app's token or ticket.
     ///
-    /// - Throws: 503 with the reason and the time of the next attempt, if there is none.
+    /// - Throws: 503 if none is available. The error includes the reason and the time until the next attempt.
     package func reading(of app: App, ticket: TicketType? = nil) throws(APIError) -> Reading {
         let id = CredentialID(app.id, ticket: ticket)
         switch node.read(id) {
@@ -46,14 +46,14 @@ package final class Tokens: Sendable {
         }
     }
 
-    /// Like `reading`, and counts it as a read.
+    /// Like `reading`, but also increments `readCount`.
     func serve(_ app: App, ticket: TicketType? = nil) throws(APIError) -> Reading {
         let reading = try reading(of: app, ticket: ticket)
         served.add(1, ordering: .relaxed)
         return reading
     }
 
-    /// The app that has this token, or had it so recently that it still works.
+    /// Returns the app that owns the token, if the token is current or was replaced recently enough to still work.
     func owner(of token: Token) -> AppID? {
         node.owner(of: token)
     }
@@ -62,7 +62,7 @@ package final class Tokens: Sendable {
         node.fingerprint(of: token)
     }
 
-    /// Asks the leader for another token, and waits for it for at most `Schedule.maxRefreshWait`.
+    /// Asks the leader for a new token, and waits up to `Schedule.maxRefreshWait`.
     package func refresh(
         _ app: App,
         because reason: RefreshRequest.Reason,

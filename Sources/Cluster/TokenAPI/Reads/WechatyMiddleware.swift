@@ -3,7 +3,9 @@ import HTTPServer
 import HTTPTypes
 import Hummingbird
 
-/// Wechaty's base URL includes `/cgi-bin`, so it asks for WeChat's `/cgi-bin/token` at our `/token`.
+/// Routes Wechaty's token requests to the drop-in endpoint.
+///
+/// Wechaty's base URL includes `/cgi-bin`, so its requests for `/cgi-bin/token` arrive at `/token`.
 struct WechatyMiddleware: RouterMiddleware {
     let dropIn: DropInController
 

@@ -1,6 +1,7 @@
 /// The step that a keeper is currently running.
 ///
-/// The enum is `indirect` to save memory: there can be thousands of keepers, and idle ones need no room for a `Fetch`.
+/// The enum is `indirect` to save memory. There can be thousands of keepers, and idle ones do not need to store a
+/// `Fetch`.
 indirect enum Activity {
     case idle
     /// Waiting for the store's reply to `begin`.
@@ -13,7 +14,7 @@ indirect enum Activity {
     case writing(sentAt: Instant, isResult: Bool)
     /// Waiting for WeChat to say whether this token works.
     ///
-    /// `isReported` is true if a caller is waiting for the verdict.
+    /// `isReported` is true if a caller is waiting for the result.
     case probing(Fingerprint, isReported: Bool)
     /// Waiting for the credential from the last leader.
     case asking(Forward)
@@ -23,7 +24,9 @@ indirect enum Activity {
         return false
     }
 
-    /// Whether a write is in progress, so that a tick may read the record either before or after it.
+    /// Whether a write is in progress.
+    ///
+    /// A concurrent tick may see the record either before or after the write.
     var awaitsStore: Bool {
         switch self {
         case .announcing, .writing: true
@@ -48,7 +51,7 @@ indirect enum Activity {
         }
     }
 
-    /// When the current fetch began, or nil unless it is waiting for WeChat.
+    /// When the current fetch began, or nil if the keeper is not waiting for WeChat.
     var callStart: Instant? {
         guard case .calling(let fetch) = self else { return nil }
         return fetch.startedAt
@@ -65,6 +68,6 @@ struct Fetch {
     var startedAt: Instant
     /// The version that the result will have, or nil if it will be provisional.
     var version: UInt64?
-    /// The open call in the record, or nil if the fetch needs no announcement.
+    /// The id of the open call, or nil if the fetch does not need to be announced.
     var callID: OpenCall.ID?
 }

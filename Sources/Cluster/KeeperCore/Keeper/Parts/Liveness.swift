@@ -1,12 +1,13 @@
 /// Whether the current token can be trusted.
 ///
-/// A token is *in doubt* if a rotating call may have replaced it, and *dead* if WeChat has rejected it. It can be both,
-/// in which case the doubt explains the death. Only a fetch under an open call clears the doubt.
+/// A token is *in doubt* if a rotating call may have replaced it, and *dead* if WeChat has rejected it. If it is both,
+/// we assume that the call invalidated it. Only an announced fetch clears the doubt.
 struct Liveness: Equatable {
     enum Death {
-        /// The token died early although no node of this cluster replaced it, so another program probably did.
+        /// The token died early although no node in this cluster replaced it, so another program probably did.
         case unexplained
-        /// Nothing suggests another program, or the death was only reported by a caller or the leader.
+        /// There is no sign that another program replaced the token, or we only heard about it from a caller or the
+        /// leader.
         case explained
 
         var fetchCause: FetchCause { self == .unexplained ? .diedEarly : .invalid }
@@ -22,7 +23,7 @@ struct Liveness: Equatable {
     /// WeChat keeps a replaced token alive for the overlap, so we can still guarantee it for that long after this time.
     private(set) var doubtSince: Instant?
 
-    /// The end of our rotating call whose result is not in the store, or nil if there is no such call.
+    /// When our rotating call ended, or nil if we have no call with an unstored result.
     ///
     /// The record shows that call as open, but the store may lose the record, and another Redis client may erase its
     /// marks. While this is set, the token stays in doubt whatever the record says, and we mark the record again.
@@ -57,7 +58,7 @@ struct Liveness: Equatable {
         unstoredCallEnd = end
     }
 
-    /// Whether `credential` was fetched after our unstored call had ended, so that it replaces that call's result.
+    /// Whether `credential` was fetched after our unstored call ended, and therefore replaces its result.
     func isUnstoredCallSuperseded(by credential: Credential) -> Bool {
         guard let unstoredCallEnd else { return false }
         return credential.fetchedAt >= unstoredCallEnd
@@ -90,13 +91,15 @@ struct Liveness: Equatable {
         death = isDead ? .explained : nil
     }
 
-    /// Clears the death because WeChat has returned the token again, and WeChat never returns a dead token.
+    /// Marks the token as alive after WeChat returns it again.
+    ///
+    /// WeChat never returns a dead token.
     mutating func revive() {
         death = nil
     }
 
     mutating func tokenWasReplaced(by new: Credential) {
-        // The node whose probe found the death has already counted it. The other nodes only learn of it now.
+        // If our own probe found the token dead, we have already counted it. Other nodes only find out now.
         if new.cause == .diedEarly, death != .unexplained {
             countEarlyDeath(at: new.fetchedAt)
         }

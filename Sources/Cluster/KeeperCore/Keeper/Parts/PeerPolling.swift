@@ -1,4 +1,4 @@
-/// Decides when to ask another node for one credential, while the store cannot deliver it.
+/// Decides when to ask another node for a credential that the store cannot provide.
 struct PeerPolling {
     /// The end of the pause after our last request to another node.
     ///
@@ -7,7 +7,9 @@ struct PeerPolling {
 
     // MARK: Requests to the last leader
 
-    /// Until this time the last leader cannot help, because it cannot reach WeChat or does not manage this account.
+    /// When to try the last leader again after it was unable to fetch.
+    ///
+    /// That happens if it cannot reach WeChat or does not manage this account.
     private(set) var leaderUnableUntil = Instant.origin
     /// Whether to ask without waiting for the renewal or the routine check.
     ///
@@ -56,13 +58,14 @@ struct PeerPolling {
         leaderRespondedAt = context.now
         isUrgent = false
 
-        // With no credential to schedule by, we would otherwise ask four times a second until the failure ends.
+        // Without a credential there is no renewal time to wait for. Slow down, or we would ask four times a second
+        // until the leader recovers.
         if isCredentialMissing {
             notBefore = context.now + max(Schedule.responseWait, context.checkRound)
         }
     }
 
-    // MARK: Lookups, which go to the peers in turn
+    // MARK: Round-robin lookups
 
     /// The number of consecutive lookups that got no response.
     private(set) var unansweredLookups = 0

@@ -1,4 +1,4 @@
-/// Picks the step that is due first from those that a keeper considers.
+/// Picks the earliest of a keeper's candidate steps.
 struct Plan {
     enum Step {
         /// Retry a `store` or `finish` that got no reply.
@@ -9,12 +9,14 @@ struct Plan {
         case probe
         /// Ask the last leader for the credential.
         case ask(Member)
-        /// Ask a peer for the credential that it has.
+        /// Ask a peer for its current credential.
         case lookUp(Member)
     }
 
     private(set) var step: Step?
-    /// When `step` is due, which may be in the past, or `.never` if there is no step.
+    /// When `step` is due, or `.never` if there is no step.
+    ///
+    /// The time may be in the past.
     private(set) var time = Instant.never
     private let now: Instant
 

@@ -2,7 +2,9 @@ import Basics
 
 /// Tracks what the store holds for one credential, and what this node still has to write.
 struct Replication {
-    /// A record without its credential, which we have either adopted or have no use for.
+    /// A record's metadata.
+    ///
+    /// The credential is omitted, because we have either adopted it already or do not need it.
     struct Stored: Equatable {
         /// Nil if the record is missing.
         var revision: Record.Revision?
@@ -15,14 +17,14 @@ struct Replication {
     private(set) var stored: Stored?
     private(set) var callGuard = CallGuard()
 
-    /// When we first saw that the record lacks our credential, or nil if it has it.
+    /// When we first saw that our credential was missing from the record, or nil if the record is up to date.
     ///
     /// The leader writes the credential back immediately, and a follower after `Schedule.restoreDelay`.
     private(set) var behindSince: Instant?
 
     /// The `store` or `finish` for our open call, kept until the store replies to it.
     ///
-    /// While this is set, we announce no other call, and a graceful shutdown waits.
+    /// While this is set, we do not announce another call, and a graceful shutdown is delayed.
     private(set) var pendingClose: StoreCommand?
 
     /// When our last write ended, with or without a reply.
@@ -33,7 +35,7 @@ struct Replication {
     /// The earliest time for the next planned write, so that we do not flood a store that rejects or undoes writes.
     private(set) var nextWrite = Instant.origin
 
-    /// The highest version that any node of this cluster has assigned, as far as we know.
+    /// The highest version that any node in this cluster has assigned, as far as we know.
     ///
     /// It is kept while the credential is provisional, so that the next version is higher even if the store's
     /// clock was set back.

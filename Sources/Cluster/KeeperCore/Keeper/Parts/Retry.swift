@@ -12,7 +12,9 @@ struct Retry {
         var reaction: Rejection.Reaction?
     }
 
-    /// The unresolved failure, which operators and callers see and the leader writes to the record.
+    /// The current unresolved failure.
+    ///
+    /// It is shown to operators and callers, and the leader writes it to the record.
     ///
     /// | source | set by |
     /// |---|---|
@@ -41,7 +43,7 @@ struct Retry {
 
     var isFailing: Bool { lastFailure != nil }
 
-    /// Whether the failure is a network problem, so that another node may have succeeded where we failed.
+    /// Whether the failure is a network problem that other nodes might not have.
     var isWeChatUnreachable: Bool { lastFailure?.contact == .failed }
 
     // MARK: Our own calls
@@ -102,7 +104,7 @@ struct Retry {
         lastFailure = lastFailure ?? failure
     }
 
-    /// Adopts the leader's failure, which is nil if it has none.
+    /// Adopts the leader's failure, or clears ours if `failure` is nil.
     mutating func adoptLeaderFailure(_ failure: FetchFailure?) {
         lastFailure = failure
     }
@@ -116,7 +118,7 @@ struct Retry {
 
     // MARK: Responses
 
-    /// A response with the failure of our last call, or nil if that call did not fail.
+    /// A response that reports why our last call failed, or nil if it did not fail.
     ///
     /// `isTokenDead` tells the requesting node to stop trusting its token.
     func responseFromLastCall(isTokenDead: Bool = false, at now: Instant) -> RefreshResponse? {
@@ -133,7 +135,9 @@ struct Retry {
         now < notBefore ? responseFromLastCall(at: now) : nil
     }
 
-    /// Like `responseFromLastCall`, but nil once the failure is cleared, which a probe can do during the back-off.
+    /// Like `responseFromLastCall`, but nil once the failure is cleared.
+    ///
+    /// A successful probe can clear it before the back-off ends.
     func responseWhileFailing(isTokenDead: Bool, at now: Instant) -> RefreshResponse? {
         isFailing ? responseFromLastCall(isTokenDead: isTokenDead, at: now) : nil
     }

@@ -1,4 +1,4 @@
-/// Spaces out the unplanned rotations of one app and enforces a daily limit on them.
+/// Spaces out an app's unplanned rotations and enforces a daily limit on them.
 ///
 /// The counts are kept in the node's memory, so write access to Redis is not enough to use up WeChat's quota.
 struct RotationLimiter {
@@ -6,7 +6,8 @@ struct RotationLimiter {
     private(set) var rotations = 0
     /// How many of those rotations replaced a token that was dead or in doubt.
     ///
-    /// Both limits apply to this one count, so repairs of dead tokens also use up the lower limit for doubt.
+    /// Both daily limits use this counter, so replacing a dead token also counts towards the lower limit for tokens in
+    /// doubt.
     private var repairs = 0
     /// The end of the current period, which may be in the past.
     ///

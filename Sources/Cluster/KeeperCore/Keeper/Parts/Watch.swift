@@ -1,9 +1,12 @@
-/// Schedules the checks of whether a token still works, and keeps their latest results.
+/// Schedules a token's validity checks and keeps their latest results.
 struct Watch {
-    /// The result of probing a token that a caller reported, unless the token was dead.
+    /// The result of probing a token that a caller reported.
+    ///
+    /// Nothing is cached if the token was dead.
     struct CachedResult {
-        /// Until this time the verdict applies to all reports of the token, so that callers cannot use up
-        /// the probe quota.
+        /// When the result expires.
+        ///
+        /// Until then it is reused for every report, so that callers cannot exhaust the probe quota.
         var until: Instant
         /// Why the probe failed, or nil if the token works.
         var failure: FetchFailure?
@@ -34,14 +37,16 @@ struct Watch {
     private(set) var cachedResult: CachedResult?
 
     mutating func requestExtraCheck(at time: Instant, _ schedule: Schedule) {
-        // Frequent changes of leader must not cause a flood of probes.
+        // Frequent leadership changes must not cause a flood of probes.
         let earliest = lastProbeEnd.map { $0 + schedule.fastCheckInterval } ?? .origin
         nextExtraCheck = min(nextExtraCheck, max(time, earliest))
         nextRoutineCheck = max(nextRoutineCheck, nextExtraCheck)
         failedProbes = 0
     }
 
-    /// Schedules a probe for when a call that got no response is definitely over, however recent the last probe was.
+    /// Schedules a probe for when the unanswered call must have finished.
+    ///
+    /// This ignores the minimum interval between probes.
     mutating func scheduleCheckAfterLostResponse(at now: Instant) {
         nextExtraCheck = now + Schedule.lateness
     }

@@ -4,7 +4,9 @@ import Logging
 import RedisClient
 import Storage
 
-/// The steps of a `RedisInspection`, which together use every Redis command that a node may need.
+/// The steps of a `RedisInspection`.
+///
+/// Together, they exercise every Redis command that a node may need.
 struct RedisCheck {
     enum Replication {
         case replicated
@@ -18,9 +20,9 @@ struct RedisCheck {
     /// Works on scratch keys.
     let runner: ScriptRunner
 
-    /// The scripts on the cluster's real keys, for reading only.
+    /// Scripts that use the cluster's real keys and must only be used for reading.
     private let clusterScripts: Scripts
-    /// The timeout of each command.
+    /// The timeout for each command.
     private let timeout: Duration
 
     init(cluster: String, route: RedisRoute, keyring: Keyring, timeout: Duration) {
@@ -105,7 +107,9 @@ struct RedisCheck {
         }
     }
 
-    /// Looks in the cluster's real keys for a value that our secret cannot decrypt, and returns nil if there is none.
+    /// Checks the cluster's real keys for a value that our secret cannot decrypt.
+    ///
+    /// Returns nil if there is no such value.
     func findClusterWithDifferentSecret() async throws(RedisError) -> RedisInspection.ClusterState? {
         let redis = try await connection()
         let lease = try await redis.send(["HMGET", clusterScripts.keys.lease, "holder", "member"], before: deadline)

@@ -4,9 +4,9 @@ package import Localization
 package import RedisClient
 package import Storage
 
-/// What `wxkeeper check --live` finds out about Redis.
+/// The results of the Redis checks in `wxkeeper check --live`.
 ///
-/// It writes only scratch keys, and removes them.
+/// The checks only write to scratch keys, and delete them afterwards.
 package struct RedisInspection: Sendable {
     /// Whether a cluster's lease is held.
     package enum ClusterState: Sendable {
@@ -16,7 +16,7 @@ package struct RedisInspection: Sendable {
 
     /// Why a node could not work with this Redis.
     package struct Failure: Error, Sendable {
-        /// What a node would report.
+        /// The same error that a running node would report.
         package let error: StoreError
         /// Redis's own error text, in printable ASCII and without passwords, or nil if Redis sent none.
         package let reply: String?
@@ -28,10 +28,12 @@ package struct RedisInspection: Sendable {
     package private(set) var address = ""
     /// Settings that should be changed.
     package private(set) var warnings: [Message] = []
-    /// Set if a cluster of the same name uses another secret.
+    /// Set if a cluster with the same name uses a different secret.
     package private(set) var clusterWithDifferentSecret: ClusterState?
 
-    /// Runs every script as a node would, with a timeout of `patience` for each.
+    /// Runs every script as a node would.
+    ///
+    /// `timeout` applies to each script separately.
     package init(
         cluster: String,
         route: RedisRoute,
@@ -92,7 +94,7 @@ extension RedisInspection.Failure {
         reply = Self.errorText(behind: error).map { Self.sanitized($0, on: route) }
     }
 
-    /// The text of the error reply, including one that made a connection attempt fail.
+    /// Extracts the text of Redis's error reply, even if it is wrapped in a connection error.
     private static func errorText(behind error: RedisError) -> String? {
         switch error {
         case .errorReply(let text): text.reveal()

@@ -2,7 +2,7 @@ import Localization
 import RedisClient
 import Storage
 
-/// What `INFO` says about a server, and what should be changed there.
+/// A server's parsed `INFO` output, with warnings about its settings.
 struct ServerInfo {
     /// The fields whose values are plain words.
     ///
@@ -40,7 +40,7 @@ struct ServerInfo {
     func warning(hasMirrors: Bool) -> Message? {
         let policy = fields["maxmemory_policy"] ?? ""
         let evictsAnyKey = policy.hasPrefix("allkeys-")
-        // The volatile policies evict only keys with a TTL, which mirrors have and tokens do not.
+        // The volatile policies only evict keys with a TTL. Mirrors have one, but token records do not.
         let evictsMirrors = hasMirrors && policy.hasPrefix("volatile-")
         if evictsAnyKey || evictsMirrors { return .redisEvicts(policy: policy) }
 

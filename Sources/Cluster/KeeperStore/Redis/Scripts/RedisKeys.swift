@@ -12,7 +12,7 @@ struct RedisKeys: Sendable {
     var registry: String { prefix + "registry" }
     var hintChannel: String { prefix + "hints" }
 
-    /// The keys that every script gets first, in the order in which `scripts.lua` expects them.
+    /// The keys that are passed first to every script, in the order that `scripts.lua` expects.
     var shared: [String] { [lease, nodes, changes] }
 
     func record(_ id: CredentialID) -> String { "\(prefix)tok:\(id)" }

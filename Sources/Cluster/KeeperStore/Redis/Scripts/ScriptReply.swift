@@ -1,9 +1,9 @@
 import KeeperCore
 import RedisClient
 
-// The replies of `scripts.lua`, parsed into named fields. `Scripts` decrypts the values.
+// Replies from `scripts.lua`, parsed into named fields. `Scripts` decrypts the values.
 
-/// What every script returns.
+/// The envelope that every script returns.
 struct ScriptReply: Sendable {
     /// Redis's clock.
     let time: Instant
@@ -11,7 +11,7 @@ struct ScriptReply: Sendable {
     ///
     /// Values are comparable only within this process.
     let server: UInt64
-    /// What the script's own function returned.
+    /// The script function's return value.
     let result: RedisReply
 
     init(_ reply: RedisReply, connectionID: UInt64) throws(RedisError) {
@@ -33,7 +33,7 @@ struct ScriptReply: Sendable {
     }
 }
 
-/// The result of the script `tick`.
+/// The result of the `tick` script.
 struct TickResult {
     let heartbeat: Heartbeat
     /// The incarnation of the lease's holder, or an empty string if there is none.
@@ -105,7 +105,7 @@ struct StoredRecord {
 /// The scripts keep their numbers within bounds, but the server may not really be running them. The bounds are checked
 /// again here, so that no number can overflow in the core's arithmetic.
 private struct FieldReader {
-    /// Lua's numbers are doubles, which are exact up to here.
+    /// Lua numbers are doubles, so integers are exact only up to this value.
     private static let maxCounter: Int64 = 1 << 53
     private static let maxCallID: Int64 = 1 << 52
     /// As a Unix time, this is the year 2109.

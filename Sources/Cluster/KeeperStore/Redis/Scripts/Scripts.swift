@@ -4,9 +4,9 @@ import RedisClient
 import Storage
 import Synchronization
 
-/// The Swift side of `scripts.lua`, which encrypts the scripts' arguments and decrypts their results.
+/// Encrypts the arguments for `scripts.lua` and decrypts its results.
 ///
-/// Each argument list is in the order of the parameters of the Lua function with the same name. In the longer lists, a
+/// Arguments are listed in the same order as the corresponding Lua function's parameters. In the longer lists, a
 /// comment names each parameter.
 final class Scripts: Sendable {
     /// A node's description, encrypted for each of the two places where a tick writes it.
@@ -16,7 +16,9 @@ final class Scripts: Sendable {
         let forNodeList: String
     }
 
-    /// The maximum number of keys per `compare`, which keeps Redis busy for about a millisecond.
+    /// The maximum number of keys per `compare`.
+    ///
+    /// A full batch blocks Redis for about a millisecond.
     static let maxComparedKeys = 200
 
     let keys: RedisKeys
@@ -198,7 +200,7 @@ final class Scripts: Sendable {
         script("history", keys: [keys.history(list)], arguments: [number(min(limit, list.capacity))])
     }
 
-    /// The entries in the reply to `history` that can be decrypted.
+    /// Decrypts the entries in a `history` reply, skipping any that fail.
     func entries(in reply: ScriptReply, of list: HistoryList) -> [[UInt8]] {
         reply.result.elements.compactMap { keyring.decrypt(base64: $0.text, context: Context.history(list)) }
     }
@@ -217,7 +219,7 @@ final class Scripts: Sendable {
         return script("compare", keys: entries.map(\.key), arguments: valuesAndTTLs)
     }
 
-    /// The entries that the reply to `compare` does not confirm.
+    /// Returns the entries that `compare` did not report as up to date.
     ///
     /// The reply has one digit per entry, which is 1 if the entry is up to date.
     func staleEntries(among entries: [MirrorEntry], in reply: ScriptReply) -> [MirrorEntry] {
@@ -238,7 +240,7 @@ final class Scripts: Sendable {
         ScriptCall(keys: keys.shared + ownKeys, arguments: [name, keys.hintChannel] + arguments)
     }
 
-    /// A script that writes a record gets its key, and also its id for the list of changes.
+    /// Builds a call that writes a record, passing the record's key and its id for the list of changes.
     private func script(_ name: String, writing id: CredentialID, arguments: [String]) -> ScriptCall {
         script(name, keys: [keys.record(id)], arguments: [id.description] + arguments)
     }
@@ -255,7 +257,7 @@ final class Scripts: Sendable {
 
 /// The context that each encrypted value is bound to.
 ///
-/// These texts are part of the stored format: if one changes, the values that are already in Redis can no longer be decrypted.
+/// These strings are part of the stored format. If one changes, existing values in Redis can no longer be decrypted.
 private enum Context {
     static func credential(_ id: CredentialID, version: UInt64) -> String { "token \(version) \(id)" }
     static func failure(_ id: CredentialID, version: UInt64) -> String { "failure \(version) \(id)" }
