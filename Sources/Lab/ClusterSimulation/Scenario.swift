@@ -18,8 +18,12 @@ struct Scenario {
     ]
 
     /// The credentials that a world has in addition to one classic token.
-    private static let companions: [[CredentialSpec]] = [[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]]
-    private static let companionsInOutages: [[CredentialSpec]] = [[.stable], [.wecom], [.stable, .stableTicket]]
+    private static let extraCredentials: [[CredentialSpec]] = [
+        [], [.stable], [.wecom], [.ticket], [.otherClassic, .stable],
+    ]
+    private static let extraCredentialsForOutages: [[CredentialSpec]] = [
+        [.stable], [.wecom], [.stable, .stableTicket],
+    ]
 
     /// The lifetime of WeChat's tokens, in seconds.
     let lifetime: Double
@@ -36,18 +40,18 @@ struct Scenario {
         // with unequal settings. So some worlds have no restarts, and others have no data loss (which every failover
         // causes).
         let avoidableDataLoss = kind == .replicas ? [] : WorldFault.dataLoss
-        let spared = random.pick([[], [], WorldFault.restarts, avoidableDataLoss])
-        let hasMemory = !spared.isEmpty
-        let hasUnequalSettings = hasMemory && random.flipCoin()
+        let omittedFaults = random.pick([[], [], WorldFault.restarts, avoidableDataLoss])
+        let retainsState = !omittedFaults.isEmpty
+        let hasMixedSettings = retainsState && random.flipCoin()
 
         let lifetimes = random.pick(Self.lifetimes)
         lifetime = lifetimes.lifetime
-        isQuiet = hasMemory && lifetimes.lifetime == 7200 && random.flipCoin()
+        isQuiet = retainsState && lifetimes.lifetime == 7200 && random.flipCoin()
 
         schedules = (0..<3).map { _ in
             var schedule = Schedule(
-                ttl: .seconds(hasUnequalSettings ? random.pick([2, 3, 12]) : 3),
-                callTimeout: .seconds(hasUnequalSettings ? random.pick([1, 3, 8]) : 3),
+                ttl: .seconds(hasMixedSettings ? random.pick([2, 3, 12]) : 3),
+                callTimeout: .seconds(hasMixedSettings ? random.pick([1, 3, 8]) : 3),
                 overlap: .seconds(lifetimes.overlap),
                 watch: .seconds(10)
             )
@@ -55,11 +59,11 @@ struct Scenario {
             return schedule
         }
 
-        let companions = random.pick(kind == .outage ? Self.companionsInOutages : Self.companions)
+        let extraCredentials = random.pick(kind == .outage ? Self.extraCredentialsForOutages : Self.extraCredentials)
         let isLongEnoughForTickets = lifetimes.lifetime > 8
-        credentials = [.classic] + companions.filter { isLongEnoughForTickets || !$0.id.isTicket }
+        credentials = [.classic] + extraCredentials.filter { isLongEnoughForTickets || !$0.id.isTicket }
 
-        let excluded = isQuiet ? spared + WorldFault.tokenLoss : spared
+        let excluded = isQuiet ? omittedFaults + WorldFault.tokenLoss : omittedFaults
         faults = Self.drawFaults(for: kind, excluding: excluded, random: &random)
     }
 

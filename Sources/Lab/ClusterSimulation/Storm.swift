@@ -20,27 +20,27 @@ final class Storm {
     /// Runs the storm and returns the number of faults injected, some of which may still be active.
     func run() -> Int {
         if kind == .outage {
-            planOutages()
+            scheduleOutages()
         }
-        world.loss = kind == .harsh ? 0.25 : 0.01
-        world.lateCalls = kind == .harsh ? 0.7 : world.pick([0.1, 0.7])
-        world.onRotatingCall = planFaultsDuringCall
+        world.lossRate = kind == .harsh ? 0.25 : 0.01
+        world.lateCallRate = kind == .harsh ? 0.7 : world.pick([0.1, 0.7])
+        world.onRotatingCall = scheduleFaultsDuringCall
 
         let end = world.now + Self.length
         let maxPause = kind == .harsh ? 0.7 : 3
         while world.now < end, world.violation == nil {
             world.run(for: world.between(0, maxPause))
-            disturb()
+            injectRandomEvent()
         }
 
-        world.loss = 0
-        world.lateCalls = 0
+        world.lossRate = 0
+        world.lateCallRate = 0
         world.onRotatingCall = nil
         return faultCount
     }
 
     /// Toggles Redis an odd number of times, so that it is unavailable when the storm ends.
-    private func planOutages() {
+    private func scheduleOutages() {
         for _ in 0..<world.pick([1, 1, 3, 5]) {
             world.after(world.between(0, Self.length)) { [world, trace] in
                 world.redis.isOffline.toggle()
@@ -50,23 +50,23 @@ final class Storm {
     }
 
     /// The worst moment for a fault is during a call.
-    private func planFaultsDuringCall() {
+    private func scheduleFaultsDuringCall() {
         while world.chance(0.5) {
             world.after(world.between(0, 0.3), injectFault)
         }
     }
 
-    private func disturb() {
+    private func injectRandomEvent() {
         let anyNode = world.pick(world.nodes)
         let app = world.pick(scenario.credentials).id.app
 
         if world.chance(0.5) {
             injectFault()
         } else if world.chance(0.3), !world.expects.noRotation {
-            anyNode.ask(RefreshRequest(app: app, reason: .forced))
+            anyNode.requestRefresh(RefreshRequest(app: app, reason: .forced))
         } else if let token = anyNode.read(CredentialID(app))?.credential.fingerprint {
             for node in world.nodes {
-                node.ask(RefreshRequest(app: app, reason: .report(token)))
+                node.requestRefresh(RefreshRequest(app: app, reason: .report(token)))
             }
         }
     }

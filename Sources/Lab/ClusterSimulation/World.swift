@@ -24,7 +24,7 @@ package final class World {
 
     private struct ScheduledEvent {
         var time: Double
-        var happen: () -> Void
+        var action: () -> Void
     }
 
     private(set) var now = 0.0
@@ -37,9 +37,9 @@ package final class World {
     var redis = SimulatedRedis()
     var weChat: WeChatModel
     /// The fraction of messages that are lost.
-    var loss = 0.0
+    var lossRate = 0.0
     /// The fraction of calls that WeChat executes late, up to the limit that the protocol assumes.
-    var lateCalls = 0.0
+    var lateCallRate = 0.0
 
     /// Receives every action of every node.
     var observer: ((SimulatedNode, Action) -> Void)?
@@ -80,11 +80,11 @@ package final class World {
     // MARK: Time
 
     /// Schedules an event, which runs after any events already scheduled for the same time.
-    func after(_ delay: Double, _ happen: @escaping () -> Void) {
+    func after(_ delay: Double, _ action: @escaping () -> Void) {
         let time = now + max(delay, 0)
         let nextLater = eventQueue.lastIndex { $0.time > time }
         let position = nextLater.map { $0 + 1 } ?? 0
-        eventQueue.insert(ScheduledEvent(time: time, happen: happen), at: position)
+        eventQueue.insert(ScheduledEvent(time: time, action: action), at: position)
     }
 
     /// Advances time, stopping at the first violation.
@@ -92,7 +92,7 @@ package final class World {
         let end = now + duration
         while violation == nil, let time = eventQueue.last?.time, time <= end {
             now = time
-            eventQueue.removeLast().happen()
+            eventQueue.removeLast().action()
         }
         now = end
     }

@@ -6,25 +6,25 @@ import KeeperCore
 enum WorldFault: CaseIterable {
     // Something is slow or unreachable, but no data is lost.
     case freeze, freezeInCall, cutOff, loseReplies, stepDown, slowRedis, redisDown, restartRedis, reload
-    case cutFromRedis, cutFromPeers
+    case redisUnreachable, peersUnreachable
     // A process exits.
     case kill, killAndRelease, terminate
     // Redis loses data.
-    case wipe, rollBack, deleteLease, deleteRecord, garbleRecord, failOver
+    case wipe, rollBack, deleteLease, deleteRecord, corruptRecord, failOver
     // WeChat or a third party interferes.
-    case revoke, foreignFetch, forgeDoubt, jumpRedisClock, rejectProbes, weChatBusy, weChatUnreachable
+    case revoke, externalFetch, forgeDoubt, jumpRedisClock, rejectProbes, weChatBusy, weChatUnreachable
 
     /// Faults that make a node lose its state.
     static let restarts: [WorldFault] = [.kill, .killAndRelease, .terminate, .reload]
     /// Faults that make Redis lose data.
-    static let dataLoss: [WorldFault] = [.wipe, .rollBack, .deleteLease, .deleteRecord, .garbleRecord, .failOver]
+    static let dataLoss: [WorldFault] = [.wipe, .rollBack, .deleteLease, .deleteRecord, .corruptRecord, .failOver]
     /// Faults that justify a rotation.
-    static let tokenLoss: [WorldFault] = [.revoke, .foreignFetch, .forgeDoubt, .jumpRedisClock, .rejectProbes]
+    static let tokenLoss: [WorldFault] = [.revoke, .externalFetch, .forgeDoubt, .jumpRedisClock, .rejectProbes]
 
     /// Whether this fault can leave a record without WeChat's newest token and without any mark.
     var hidesRotations: Bool {
         let losesRecords = Self.dataLoss.contains(self) && self != .deleteLease
-        return losesRecords || self == .foreignFetch
+        return losesRecords || self == .externalFetch
     }
 }
 
@@ -40,9 +40,9 @@ extension World {
             let maxLength: Double = pick([1, 5, 15])
             node.frozenUntil = max(node.frozenUntil, now + between(0.2, maxLength))
         case .freezeInCall: node.freezeAtNextAnnouncement = between(1, 12)
-        case .cutOff: node.cutOffUntil = now + between(1, 12)
-        case .cutFromRedis: node.cutFromRedisUntil = now + between(1, 20)
-        case .cutFromPeers: node.cutFromPeersUntil = now + between(1, 20)
+        case .cutOff: node.isolatedUntil = now + between(1, 12)
+        case .redisUnreachable: node.redisUnreachableUntil = now + between(1, 20)
+        case .peersUnreachable: node.peersUnreachableUntil = now + between(1, 20)
         case .loseReplies: node.dropsRepliesUntil = now + between(1, 8)
         case .stepDown: node.deliver(.stepDown)
         case .reload: removeAndRestore(id, on: node)
@@ -59,14 +59,14 @@ extension World {
         case .wipe: redis.wipe()
         case .deleteLease: redis.master.lease = MemoryStore.StoredLease()
         case .deleteRecord: redis.master.records[id] = nil
-        case .garbleRecord: redis.master.records[id]?.credential = nil
+        case .corruptRecord: redis.master.records[id]?.credential = nil
         case .forgeDoubt: redis.master.records[id]?.isInDoubt = true
         case .jumpRedisClock:
             redis.clockOffset += pick([-3600, -20, 20, 3600])
             expects.trueExpiry = false
 
         case .revoke: weChat.revoke(CredentialID(id.app))
-        case .foreignFetch: _ = weChat.fetch(CredentialID(id.app), .classic, at: now)
+        case .externalFetch: _ = weChat.fetch(CredentialID(id.app), .classic, at: now)
         case .rejectProbes:
             weChat.rejectsProbes = true
             after(between(1, 12)) { self.weChat.rejectsProbes = false }
@@ -74,8 +74,8 @@ extension World {
             weChat.rejection = Rejection(errcode: -1, .backOff)
             after(between(1, 8)) { self.weChat.rejection = nil }
         case .weChatUnreachable:
-            node.unavailability = .timeout
-            after(between(1, 12)) { node.unavailability = nil }
+            node.weChatFailure = .timeout
+            after(between(1, 12)) { node.weChatFailure = nil }
         }
     }
 
@@ -109,11 +109,11 @@ extension World {
 
     /// Promotes the replica, while some nodes (most likely the leader) keep talking to the old master for a while.
     private func failOver() {
-        guard redis.oldMastersClients.isEmpty else { return }
+        guard redis.oldMasterClients.isEmpty else { return }
         redis.oldMaster = redis.master
-        redis.oldMastersClients = nodes.filter { chance($0.isLeader ? 0.8 : 0.3) }.map(\.name)
+        redis.oldMasterClients = nodes.filter { chance($0.isLeader ? 0.8 : 0.3) }.map(\.name)
         redis.restart(with: redis.replica)
         redis.downUntil = now + between(0.1, 3)
-        after(between(3, 20)) { self.redis.oldMastersClients = [] }
+        after(between(3, 20)) { self.redis.oldMasterClients = [] }
     }
 }

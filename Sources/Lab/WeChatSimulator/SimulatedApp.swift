@@ -16,7 +16,7 @@ package struct SimulatedApp: Sendable {
     /// Whether `allowList` also applies to logins.
     ///
     /// WeChat's documentation and developers' reports disagree about that.
-    package var allowListGuardsLogin = false
+    package var allowListAppliesToLogins = false
     /// The number of characters in a token, at least 16.
     package var tokenLength: Int
 
@@ -50,7 +50,7 @@ package struct SimulatedApp: Sendable {
     var tokenTypes: [TokenType] { isWeCom ? [.wecom] : [.classic, .stable] }
     var ticketTypes: [TicketType] { isWeCom ? [.jsapi, .agent] : [.jsapi, .card] }
 
-    func admits(_ address: String) -> Bool {
+    func allows(_ address: String) -> Bool {
         if allowList.isEmpty { return true }
         guard let address = IPAddress(address) else { return false }
 

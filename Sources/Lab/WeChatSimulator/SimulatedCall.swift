@@ -60,7 +60,7 @@ package struct SimulatedCall: Sendable {
     /// Whether the call replaced a valid token in the first third of its lifetime.
     ///
     /// The caller may have had a reason that WeChat cannot see, such as a lost response or a forced refresh.
-    package var isNeedless = false
+    package var isUnnecessary = false
 
     /// Whether the call replaced a token, or might have as far as its caller knows.
     package var isRotating: Bool {

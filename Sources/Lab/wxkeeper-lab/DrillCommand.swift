@@ -68,7 +68,7 @@ struct DrillCommand: AsyncParsableCommand {
         if isStorm, names.count > 1 || report != nil || followerProgram != nil {
             throw ValidationError("the storm cannot be combined with other drills, --report or --with")
         }
-        if !isStorm, storm.isAnyGiven {
+        if !isStorm, storm.isAnySet {
             throw ValidationError("--seed, --duration, --sentinel and --logs apply only to `drill storm`")
         }
     }
@@ -78,7 +78,7 @@ struct DrillCommand: AsyncParsableCommand {
             printList()
             return
         }
-        try requirePrograms(neededPrograms)
+        try requirePrograms(requiredPrograms)
 
         let hasPassed = try await untilInterrupted {
             if isStorm { return try await runStorms().allSatisfy(\.hasPassed) }
@@ -89,12 +89,12 @@ struct DrillCommand: AsyncParsableCommand {
 
     private var isStorm: Bool { names.contains(StormDrill.name) }
 
-    private var chosenDrills: [Drill] {
+    private var selectedDrills: [Drill] {
         if names.contains("all") { return Drill.all }
         return Drill.all.filter { names.contains($0.name) }
     }
 
-    private var neededPrograms: [String] {
+    private var requiredPrograms: [String] {
         var programs = [balancer.rawValue]
         if tls {
             programs.append("openssl")
@@ -120,7 +120,7 @@ struct DrillCommand: AsyncParsableCommand {
     }
 
     private func printList() {
-        for drill in chosenDrills {
+        for drill in selectedDrills {
             printListRow(name: drill.name, summary: drill.summary.text(in: .english))
         }
         if isStorm || names.contains("all") {
@@ -159,7 +159,7 @@ struct DrillCommand: AsyncParsableCommand {
         }
 
         var results: [DrillResult] = []
-        for drill in chosenDrills {
+        for drill in selectedDrills {
             let recordings = try await (1...runs).concurrentMap(limit: jobs) { _ in try await drill.run(options) }
             // An interrupted run also returns, but its figures are meaningless.
             try Task.checkCancellation()

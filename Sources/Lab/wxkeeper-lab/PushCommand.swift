@@ -45,7 +45,7 @@ struct PushCommand: AsyncParsableCommand {
         case .reply(let reply): print(reply)
         case .unusableReply: throw LabError("cannot decrypt the reply")
         case .status(let status): throw LabError("HTTP \(status)")
-        case .silence: throw LabError("all three attempts timed out after five seconds")
+        case .timedOut: throw LabError("all three attempts timed out after five seconds")
         }
     }
 }

@@ -23,7 +23,7 @@ struct StormOptions: ParsableArguments {
     )
     var logs: String?
 
-    var isAnyGiven: Bool { seed != nil || duration != nil || sentinel || logs != nil }
+    var isAnySet: Bool { seed != nil || duration != nil || sentinel || logs != nil }
 
     func drill(seed: UInt64, options: Drill.Options) -> StormDrill {
         StormDrill(seed: seed, duration: duration ?? Self.defaultDuration, hasSentinel: sentinel, options: options)

@@ -57,7 +57,7 @@ struct WorldsCommand: AsyncParsableCommand {
     private func runInParallel(seeds: Range<UInt64>) async -> Totals {
         await withTaskGroup(of: Totals.self) { group in
             for first in stride(from: seeds.lowerBound, to: seeds.upperBound, by: Self.worldsPerTask) {
-                group.addTask { runInTurn(seeds: seeds[first...].prefix(Self.worldsPerTask)) }
+                group.addTask { runSequentially(seeds: seeds[first...].prefix(Self.worldsPerTask)) }
             }
 
             var totals = Totals()
@@ -75,7 +75,7 @@ struct WorldsCommand: AsyncParsableCommand {
         }
     }
 
-    private func runInTurn(seeds: Range<UInt64>) -> Totals {
+    private func runSequentially(seeds: Range<UInt64>) -> Totals {
         let trial = Trial(kind, without: without)
         var totals = Totals()
         for seed in seeds {

@@ -84,7 +84,7 @@ struct DifferenceTests {
         cluster.run(for: 100)
 
         // Reconnect the updated node late, so that the previous leader gets the lease again.
-        updated.cutFromRedisUntil = cluster.world.now + 0.5
+        updated.redisUnreachableUntil = cluster.world.now + 0.5
         cluster.world.redis.isOffline = false
         #expect(cluster.time { cluster.serves(.stable) } < 10)
     }

@@ -44,17 +44,17 @@ struct LeaseTests {
         let cluster = SimulatedCluster()
         let world = cluster.world
         let old = cluster.leader
-        world.weChat.isMute = isFrozen
+        world.weChat.dropsResponses = isFrozen
         old.forceRefresh()
-        cluster.runUntil { !world.weChat.callsUnderWay.isEmpty }
+        cluster.runUntil { !world.weChat.callsInFlight.isEmpty }
 
         if isFrozen {
             old.frozenUntil = world.now + 15
         } else {
-            old.cutOffUntil = world.now + 15
+            old.isolatedUntil = world.now + 15
         }
         cluster.run(for: 1)
-        world.weChat.isMute = false
+        world.weChat.dropsResponses = false
 
         cluster.run(for: 100)
         #expect(cluster.rotations.count == 2)
@@ -99,10 +99,10 @@ struct LeaseTests {
     }
 
     @Test(arguments: [FetchFailure.addressRejected, .timeout])
-    func `a leader that cannot fetch from WeChat steps down`(unavailability: FetchFailure) {
+    func `a leader that cannot fetch from WeChat steps down`(failure: FetchFailure) {
         let cluster = SimulatedCluster()
         let first = cluster.token()
-        cluster.leader.unavailability = unavailability
+        cluster.leader.weChatFailure = failure
 
         cluster.run(for: 4100)
         #expect(cluster.token() != first)
@@ -112,7 +112,7 @@ struct LeaseTests {
     @Test func `handovers stop when WeChat rejects every node`() {
         let cluster = SimulatedCluster(settles: false)
         for node in cluster.world.nodes {
-            node.unavailability = .addressRejected
+            node.weChatFailure = .addressRejected
         }
 
         cluster.run(for: 2000)

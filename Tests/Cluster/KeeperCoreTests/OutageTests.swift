@@ -79,7 +79,7 @@ struct OutageTests {
     @Test func `a node fetches immediately if the last leader cannot reach WeChat`() {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
-        leader.unavailability = .timeout
+        leader.weChatFailure = .timeout
         cluster.world.weChat.revoke(.stable)
 
         let start = cluster.world.now
@@ -93,7 +93,7 @@ struct OutageTests {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)
-        leader.unavailability = .timeout
+        leader.weChatFailure = .timeout
         cluster.run(for: 200 + 10 * Double(phase))
 
         cluster.world.weChat.revoke(.stable)
@@ -152,7 +152,7 @@ struct OutageTests {
         let specs: [CredentialSpec] = [.stable, .stableTicket, .wecom]
         let cluster = SimulatedCluster(specs)
         let leader = cluster.startOutage()
-        leader.unavailability = .timeout
+        leader.weChatFailure = .timeout
 
         var gaps = 0
         cluster.run(for: 15_000, every: 0.5) {
@@ -198,7 +198,7 @@ struct OutageTests {
     @Test func `a leader that missed a token replacement learns of it from its peers`() {
         let cluster = SimulatedCluster([.stable], schedules: Array(repeating: Schedule(watch: .zero), count: 3))
         let other = cluster.follower
-        other.cutOffUntil = cluster.world.now + 20
+        other.isolatedUntil = cluster.world.now + 20
         cluster.run(for: 5)
         cluster.world.weChat.revoke(.stable)
         #expect(cluster.reportOwnToken(.stable, at: other) == .refreshed)
@@ -212,11 +212,11 @@ struct OutageTests {
 
     @Test func `an interrupted forced refresh does not leave the token in doubt`() {
         let cluster = SimulatedCluster([.stable])
-        cluster.world.weChat.isMute = true
+        cluster.world.weChat.dropsResponses = true
         cluster.leader.forceRefresh(.stable)
         cluster.runUntil { !cluster.rotations.isEmpty }
         cluster.run(for: 0.5)
-        cluster.world.weChat.isMute = false
+        cluster.world.weChat.dropsResponses = false
 
         cluster.startOutage()
         cluster.run(for: 15)
@@ -251,7 +251,7 @@ struct OutageTests {
     @Test func `an isolated node stops being ready when its classic token dies`() {
         let cluster = SimulatedCluster([.classic, .stable])
         let node = cluster.follower
-        node.cutOffUntil = .infinity
+        node.isolatedUntil = .infinity
         #expect(cluster.refresh(.forced, at: cluster.leader) == .refreshed)
 
         cluster.runUntil { !node.serves(.classic) }
@@ -273,7 +273,7 @@ struct OutageTests {
 
     @Test func `a node that is cut off from Redis gets classic tokens from its peers`() {
         let cluster = SimulatedCluster()
-        cluster.leader.cutFromRedisUntil = .infinity
+        cluster.leader.redisUnreachableUntil = .infinity
         cluster.run(for: 9000, every: 1) { #expect(cluster.serves()) }
         #expect(cluster.rotations.count == 2)
     }

@@ -118,7 +118,7 @@ final class SimulatedCluster {
     ) -> ResponseKind? {
         var kind: ResponseKind?
         let recipient = node ?? follower
-        recipient.ask(RefreshRequest(credentialID: id, reason: reason)) { kind = ResponseKind($0) }
+        recipient.requestRefresh(RefreshRequest(credentialID: id, reason: reason)) { kind = ResponseKind($0) }
         _ = time { kind != nil }
         // The other nodes need a moment to read the result.
         world.run(for: 0.05)
@@ -170,7 +170,7 @@ extension SimulatedNode {
 
     /// Requests a forced refresh without waiting for the response.
     func forceRefresh(_ id: CredentialID = .classic) {
-        ask(RefreshRequest(credentialID: id, reason: .forced))
+        requestRefresh(RefreshRequest(credentialID: id, reason: .forced))
     }
 
     func restart() {

@@ -19,7 +19,7 @@ struct SnapshotTests {
     @Test func `a follower knows which node's address was rejected`() {
         let cluster = SimulatedCluster([.stable], settles: false)
         for node in cluster.world.nodes {
-            node.unavailability = .addressRejected
+            node.weChatFailure = .addressRejected
         }
         cluster.run(for: 60)
 

@@ -37,7 +37,7 @@ struct StoreTests {
     @Test func `an isolated node is ready until its token dies`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower
-        node.cutOffUntil = .infinity
+        node.isolatedUntil = .infinity
         cluster.run(for: 400)
         #expect(node.health.isReady)
         #expect(node.read(.classic)?.isStale == true)
@@ -45,7 +45,7 @@ struct StoreTests {
         cluster.world.weChat.revoke(.classic)
         #expect(cluster.time { !node.health.isReady } < 14)
 
-        node.cutOffUntil = 0
+        node.isolatedUntil = 0
         #expect(cluster.time { node.health.isReady } < 2)
     }
 
@@ -61,7 +61,7 @@ struct StoreTests {
     @Test func `a master without a replica blocks rotations and raises an alarm`() {
         let cluster = SimulatedCluster()
         cluster.world.redis.oldMaster = cluster.world.redis.master
-        cluster.world.redis.oldMastersClients = cluster.running.map(\.name)
+        cluster.world.redis.oldMasterClients = cluster.running.map(\.name)
 
         #expect(cluster.refresh(.forced) == .unreachable)
         #expect(cluster.calls.isEmpty)

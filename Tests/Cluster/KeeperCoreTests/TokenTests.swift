@@ -64,14 +64,14 @@ struct TokenTests {
         var responses: [ResponseKind] = []
         let report = RefreshRequest(credentialID: spec.id, reason: .report(dead))
         for number in 0..<300 {
-            cluster.world.nodes[number % 3].ask(report) { responses.append(ResponseKind($0)) }
+            cluster.world.nodes[number % 3].requestRefresh(report) { responses.append(ResponseKind($0)) }
         }
         cluster.run(for: 1)
         #expect(responses == Array(repeating: .refreshed, count: 300))
         #expect(cluster.serves(spec.id))
 
         #expect(cluster.refresh(.report(Fingerprint("unknown")), spec.id) == .current)
-        cluster.follower.cutOffUntil = .infinity
+        cluster.follower.isolatedUntil = .infinity
         #expect(cluster.refresh(.report(dead), spec.id) == .current, "a follower recognizes old tokens locally")
         #expect(cluster.probes == 1)
         #expect(cluster.calls.count == 1)
@@ -94,7 +94,7 @@ struct TokenTests {
         var responses: [ResponseKind] = []
         let report = RefreshRequest(credentialID: .classic, reason: .report(cluster.token()))
         for node in cluster.running {
-            node.ask(report) { responses.append(ResponseKind($0)) }
+            node.requestRefresh(report) { responses.append(ResponseKind($0)) }
         }
         cluster.run(for: 4.5)
         #expect(responses == [.stillValid, .stillValid])
@@ -125,7 +125,7 @@ struct TokenTests {
 
     @Test func `an external forced refresh is detected before our token dies`() {
         let cluster = SimulatedCluster([.stable])
-        cluster.world.inject(.foreignFetch, at: cluster.leader, credential: .stable)
+        cluster.world.inject(.externalFetch, at: cluster.leader, credential: .stable)
         cluster.run(for: 400, every: 1) { #expect(cluster.serves(.stable)) }
         #expect(cluster.alarms == [.externalRotation])
     }
@@ -143,10 +143,10 @@ struct TokenTests {
     @Test func `one lost probe costs a WeCom app one fetch`() {
         let cluster = SimulatedCluster([.wecom])
         let leader = cluster.leader
-        leader.unavailability = .timeout
+        leader.weChatFailure = .timeout
         cluster.runUntil { cluster.probes == 1 }
         cluster.run(for: 1)
-        leader.unavailability = nil
+        leader.weChatFailure = nil
 
         cluster.run(for: 600)
 
@@ -184,7 +184,7 @@ struct TokenTests {
 
     @Test func `lost responses do not exhaust the quota`() {
         let cluster = SimulatedCluster()
-        cluster.world.weChat.isMute = true
+        cluster.world.weChat.dropsResponses = true
         #expect(cluster.refresh(.forced) == .unreachable)
 
         cluster.run(for: 3 * 3600)

@@ -51,7 +51,7 @@ import Testing
         }
     }
 
-    @Test func aPublicAddressCanReachTheConsoleButNoVariantOfAnAdminPath() async throws {
+    @Test func aPublicAddressCanReachTheConsoleButNotAdminPaths() async throws {
         let variants = [
             "/operate/step-down", "/admin/clients", "//admin/clients", "/%61dmin/clients", "/admin%2Fclients",
             "/ADMIN/clients", "/admin/clients/%zz", "/admin/clients/..%2F..%2Fstatus", "/admin/../status",

@@ -5,7 +5,7 @@ import WeChatSimulator
 
 /// The configurations in `deploy/haproxy` and `deploy/nginx`.
 @Suite(.serialized) struct BalancerTests {
-    @Test func theConsoleAndTheErrorStayReachableWhenNoNodeHasAToken() async throws {
+    @Test func requestsAreStillForwardedWhenNoNodeHasAToken() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
             $0.startsNodes = false
@@ -25,7 +25,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func readsFailOverFromAFrozenNodeAndUnsentCallsFromADeadNode() async throws {
+    @Test func readsSkipAFrozenNodeAndUnsentCallsSkipADeadNode() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
             $0.hasLongTimeouts = false

@@ -13,14 +13,14 @@ import WeChatSimulator
         try await withLoad { _, load in
             try await load.push(count, perSecond: perSecond, .init { $0.overlaps = true })
 
-            try await load.waitForEveryEvent(within: deliveryTimeout)
+            try await load.waitForAllEvents(within: deliveryTimeout)
             #expect(load.acknowledgedCount == count)
             #expect(load.replyCount == count)
             #expect(load.duplicateCount == 0)
         }
     }
 
-    @Test func acknowledgedEventsSurviveFailuresOfTheLeaderTheRedisMasterAndTheSubscribers() async throws {
+    @Test func acknowledgedEventsSurviveLeaderRedisAndSubscriberFailures() async throws {
         try await withLoad {
             $0.hasSentinel = true
         } do: { cluster, load in
@@ -76,7 +76,7 @@ import WeChatSimulator
             #expect(load.replyCount == seconds * 20)
 
             try await cluster.redis.start()
-            try await load.waitForEveryEvent(within: deliveryTimeout)
+            try await load.waitForAllEvents(within: deliveryTimeout)
             #expect(load.duplicateCount == 0)
         }
     }
@@ -85,13 +85,13 @@ import WeChatSimulator
     private func push(_ load: CallbackLoad, injecting fault: () async throws -> Void) async throws {
         async let pushing: Void = load.push(count, perSecond: perSecond)
         try await eventually("pushes arrive") { load.acknowledgedCount > count / 10 }
-        await load.leave()
+        await load.stopSubscribers()
         let returnTime = ContinuousClock.now + subscriberDowntime
         try await fault()
         try await Task.sleep(until: returnTime)
-        try await load.comeBack()
+        try await load.startSubscribers()
         if isLongRun {
-            try await load.waitForEveryEvent(within: deliveryTimeout)
+            try await load.waitForAllEvents(within: deliveryTimeout)
             print("the backlog has arrived after \(ContinuousClock.now - returnTime)")
         }
         try await pushing
@@ -102,9 +102,9 @@ import WeChatSimulator
         #expect(load.acknowledgedCount == earlierCount + 10)
 
         if !isLongRun {
-            try await load.hurry()
+            try await load.retryNow()
         }
-        try await load.waitForEveryEvent(within: deliveryTimeout)
+        try await load.waitForAllEvents(within: deliveryTimeout)
         print("acknowledged \(load.acknowledgedCount), duplicates \(load.duplicateCount)")
     }
 

@@ -10,13 +10,13 @@ import WeChatSimulator
     private struct Edit {
         let old: String
         let new: String
-        let finding: String
+        let message: String
     }
 
     private static let shop =
         #"{ id: shop, key: { value: "0123456789abcdef0123456789abcdef" }, apps: all, can: [read] }"#
 
-    @Test func everyNodeReportsHowOneNodesConfigurationDiffers() async throws {
+    @Test func everyNodeReportsConfigurationDrift() async throws {
         try await withCluster {
             $0.clients = [Self.shop]
         } do: { cluster in
@@ -25,38 +25,38 @@ import WeChatSimulator
                 Edit(
                     old: "id: shop",
                     new: "id: leaked",
-                    finding: "client leaked is configured on node \(editedNode.name), but not on"
+                    message: "client leaked is configured on node \(editedNode.name), but not on"
                 ),
                 Edit(
                     old: "0123456789abcdef0123",
                     new: "3210456789abcdef0123",
-                    finding: "client shop has different keys"
+                    message: "client shop has different keys"
                 ),
                 Edit(
                     old: "can: [read] }",
                     new: "can: [read, operate] }",
-                    finding: "client shop has different permissions"
+                    message: "client shop has different permissions"
                 ),
                 Edit(
                     old: "can: [read] }",
                     new: "can: [read], from: [10.0.0.0/8] }",
-                    finding: "client shop has different permissions"
+                    message: "client shop has different permissions"
                 ),
                 Edit(
                     old: cluster.plan.apps[0].secret,
                     new: "another-secret-0123456789",
-                    finding: "app \(stable) has a different AppSecret"
+                    message: "app \(stable) has a different AppSecret"
                 ),
                 Edit(
                     old: "api: stable",
                     new: "api: stable, drop-in: appsecret",
-                    finding: "app \(stable) has different settings"
+                    message: "app \(stable) has different settings"
                 ),
             ]
 
             for edit in edits {
                 try editedNode.reload(replacing: edit.old, with: edit.new)
-                try await cluster.waitUntilAllNodesShow(edit.finding)
+                try await cluster.waitUntilAllNodesShow(edit.message)
 
                 try editedNode.reload(replacing: edit.new, with: edit.old)
                 try await cluster.waitUntilAllNodesShow("everything is working")
@@ -95,7 +95,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func changingTheCorpIDDiscardsTheOldTokenAndPasses() async throws {
+    @Test func changingTheCorpIDInvalidatesOldPassesAndTheToken() async throws {
         try await withCluster {
             $0.nodes = 1
             $0.apps = [LabApp(office, .wecom, corporation: "wwfirst", settings: "publish: [{ key: office-token }]")]

@@ -20,16 +20,16 @@ import WeChatSimulator
 
     @Test(arguments: RedisLoss.allCases)
     func queuedEventsSurviveDataLossInRedis(loss: RedisLoss) async throws {
-        try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
-            let redis = stage.cluster.redis
+        try await CallbackFixture.with(nodes: 2, behavior: Self.isDown) { fixture in
+            let redis = fixture.cluster.redis
             try await redis.run("SAVE")
-            let messages = try await stage.pushMany(40)
+            let messages = try await fixture.pushMany(40)
 
             switch loss {
             case .emptyRestart, .oldBackup:
                 await redis.stop()
                 if loss == .emptyRestart {
-                    try await ProcessResult(running: "rm", ["\(stage.cluster.sandbox.path)/\(redis.port).rdb"])
+                    try await ProcessResult(running: "rm", ["\(fixture.cluster.sandbox.path)/\(redis.port).rdb"])
                         .checked()
                 }
                 try await redis.start()
@@ -41,7 +41,7 @@ import WeChatSimulator
                 }
             }
 
-            try await stage.expectToArrive(messages)
+            try await fixture.expectDelivery(messages)
         }
     }
 
@@ -51,70 +51,71 @@ import WeChatSimulator
             // The ACL prevents the nodes from reading the memory limit.
             plan.redisSettings = ["maxmemory 5mb", "user default on nopass ~* &* +@all -@dangerous"]
         }
-        try await Stage.with(nodes: 2, behavior: Self.isDown, plan: plan) { stage in
+        try await CallbackFixture.with(nodes: 2, behavior: Self.isDown, plan: plan) { fixture in
             var messages: Set<String> = []
-            await stage.cluster.expectUnnoticed {
-                messages = try await stage.pushMany(150, padding: 20_000)
-                try await eventually(stage.cluster.front, shows: "paused them for ten minutes")
-                try await stage.cluster.leader()
+            await fixture.cluster.expectNoClientImpact {
+                messages = try await fixture.pushMany(150, padding: 20_000)
+                try await eventually(fixture.cluster.front, shows: "paused them for ten minutes")
+                try await fixture.cluster.leader()
             }
 
-            try await stage.expectToArriveAtProgram(messages)
+            try await fixture.expectPushDelivery(messages)
         }
     }
 
     @Test func aBacklogThatDoesNotFitInRedisIsFullyDelivered() async throws {
-        try await Stage.with(behavior: Self.isDown, plan: { $0.redisSettings = ["maxmemory 8mb"] }) { stage in
-            await stage.cluster.redis.stop()
-            let messages = try await stage.pushMany(120, padding: 20_000)
-            try await stage.cluster.redis.start()
-            try await eventually(stage.cluster.front, shows: "the Redis queue for subscriber wxstable/worker is full")
+        try await CallbackFixture.with(behavior: Self.isDown, plan: { $0.redisSettings = ["maxmemory 8mb"] }) {
+            fixture in
+            await fixture.cluster.redis.stop()
+            let messages = try await fixture.pushMany(120, padding: 20_000)
+            try await fixture.cluster.redis.start()
+            try await eventually(fixture.cluster.front, shows: "the Redis queue for subscriber wxstable/worker is full")
 
-            try await stage.expectToArrive(messages)
+            try await fixture.expectDelivery(messages)
         }
     }
 
     @Test func aSingleNodeKeepsItsBacklogWhenItJoinsAClusterUnderANewName() async throws {
-        try await Stage.with(nodes: 2, behavior: Self.isDown, plan: { $0.startsNodes = false }) { stage in
-            let node = stage.cluster.nodes[0]
+        try await CallbackFixture.with(nodes: 2, behavior: Self.isDown, plan: { $0.startsNodes = false }) { fixture in
+            let node = fixture.cluster.nodes[0]
             let section = String(try #require(readFile(node.file).firstMatch(of: /(?s)cluster:.*?\nnode:/)).output)
             try node.configure(replacing: section, with: "node:")
             try await node.start()
-            let messages = try await stage.pushMany(20, at: [0])
+            let messages = try await fixture.pushMany(20, at: [0])
             try await node.stop()
 
             // The other node becomes the leader, and does not have the single node's secret.
-            try await stage.cluster.nodes[1].start()
-            try await stage.cluster.leader(after: node)
+            try await fixture.cluster.nodes[1].start()
+            try await fixture.cluster.leader(after: node)
             try node.configure(replacing: "node:\n  id: a", with: section + "\n  id: renamed")
             try await node.start()
 
-            try await stage.expectToArrive(messages)
+            try await fixture.expectDelivery(messages)
         }
     }
 
     @Test func aSmallInboxSizeOnOneNodeDoesNotDropEventsFromOtherNodes() async throws {
-        try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
-            let messages = try await stage.pushMany(40, at: [0], padding: 20_000)
-            let small = stage.cluster.nodes[1]
+        try await CallbackFixture.with(nodes: 2, behavior: Self.isDown) { fixture in
+            let messages = try await fixture.pushMany(40, at: [0], padding: 20_000)
+            let small = fixture.cluster.nodes[1]
             try await small.stop()
             try small.configure(replacing: "  id: b", with: "  id: b\n  inbox-size: 1MB")
             try await small.start()
-            try await stage.push(SimulatedPusher.text("one more"), at: 1)
+            try await fixture.push(SimulatedPusher.text("one more"), at: 1)
 
-            try await stage.expectToArrive(messages)
+            try await fixture.expectDelivery(messages)
         }
     }
 
     @Test func eventsQueuedInRedisSurviveTheLossOfANodesDisk() async throws {
-        try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
-            let messages = try await stage.pushMany(40, at: [1])
-            try await eventually(stage.cluster.nodes[1].http, shows: #""backlog":40,"client":"worker""#, at: "/inbox")
-            try await eventually(stage.cluster.nodes[1].http, shows: #""spooled":0"#, at: "/inbox")
-            await stage.cluster.nodes[1].kill()
-            try await ProcessResult(running: "rm", ["-r", "\(stage.cluster.sandbox.path)/state-b"]).checked()
+        try await CallbackFixture.with(nodes: 2, behavior: Self.isDown) { fixture in
+            let messages = try await fixture.pushMany(40, at: [1])
+            try await eventually(fixture.cluster.nodes[1].http, shows: #""backlog":40,"client":"worker""#, at: "/inbox")
+            try await eventually(fixture.cluster.nodes[1].http, shows: #""spooled":0"#, at: "/inbox")
+            await fixture.cluster.nodes[1].kill()
+            try await ProcessResult(running: "rm", ["-r", "\(fixture.cluster.sandbox.path)/state-b"]).checked()
 
-            try await stage.expectToArrive(messages)
+            try await fixture.expectDelivery(messages)
         }
     }
 
@@ -123,90 +124,90 @@ import WeChatSimulator
             plan.isSingleNode = true
             plan.startsNodes = false
         }
-        try await Stage.with(behavior: Self.isDown, plan: plan) { stage in
+        try await CallbackFixture.with(behavior: Self.isDown, plan: plan) { fixture in
             // A node keeps 128 MB free, which leaves 2 MB for events.
-            try await stage.cluster.nodes[0].start(stage.cluster.launcher(mounting: "130m", at: "state-a"))
+            try await fixture.cluster.nodes[0].start(fixture.cluster.launcher(mounting: "130m", at: "state-a"))
 
             var messages: Set<String> = []
             try await eventually("a push is not acknowledged") {
                 let message = SimulatedPusher.text("\(messages.count)" + String(repeating: ".", count: 50_000))
-                guard try await stage.push(message, .init { $0.timeout = .seconds(30) }) == .success else {
+                guard try await fixture.push(message, .init { $0.timeout = .seconds(30) }) == .success else {
                     return true
                 }
                 messages.insert(message)
                 return false
             }
-            try await eventually(stage.cluster.front, shows: "outbox.sqlite has less than 128 MB free")
-            try await stage.expectToArrive(messages)
+            try await eventually(fixture.cluster.front, shows: "outbox.sqlite has less than 128 MB free")
+            try await fixture.expectDelivery(messages)
 
-            #expect(try await stage.push(SimulatedPusher.text("one more")) == .success)
+            #expect(try await fixture.push(SimulatedPusher.text("one more")) == .success)
         }
     }
 
     @Test func theQueueDrainsWithoutALeader() async throws {
-        try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
-            let messages = try await stage.pushMany(10)
-            try await stage.cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~*:events:*")
-            try await stage.cluster.waitUntilNoNodeLeads()
+        try await CallbackFixture.with(nodes: 2, behavior: Self.isDown) { fixture in
+            let messages = try await fixture.pushMany(10)
+            try await fixture.cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~*:events:*")
+            try await fixture.cluster.waitUntilLeaderless()
 
-            try await stage.expectToArrive(messages)
+            try await fixture.expectDelivery(messages)
         }
     }
 
     @Test func anEntryThatFailsToDecryptRaisesAnAlarmAndIsRepaired() async throws {
-        try await Stage.with(behavior: Self.isDown) { stage in
-            let messages = try await stage.pushMany(1)
-            let key = stage.cluster.redisKey("events:queue:\(stable)/program")
-            try await eventually("the event is queued") { try await stage.cluster.redis.run("HLEN", key) == "1" }
-            try await stage.cluster.redis.run("HSET", key, stage.cluster.redis.run("HKEYS", key), "nonsense")
-            try await eventually(stage.cluster.front, shows: "a different cluster.secret")
+        try await CallbackFixture.with(behavior: Self.isDown) { fixture in
+            let messages = try await fixture.pushMany(1)
+            let key = fixture.cluster.redisKey("events:queue:\(stable)/program")
+            try await eventually("the event is queued") { try await fixture.cluster.redis.run("HLEN", key) == "1" }
+            try await fixture.cluster.redis.run("HSET", key, fixture.cluster.redis.run("HKEYS", key), "nonsense")
+            try await eventually(fixture.cluster.front, shows: "a different cluster.secret")
 
-            try await stage.expectToArriveAtProgram(messages)
+            try await fixture.expectPushDelivery(messages)
         }
     }
 
     @Test func discardClearsEveryRunningNodeAndListsTheOthersAsPending() async throws {
-        try await Stage.with(nodes: 3) { stage in
-            let front = stage.cluster.front
-            try await stage.pushMany(4, at: [0, 1])
-            let survivors = try await stage.pushMany(1, at: [2], prefix: "survivor")
-            try await stage.cluster.nodes[2].stop()
+        try await CallbackFixture.with(nodes: 3) { fixture in
+            let front = fixture.cluster.front
+            try await fixture.pushMany(4, at: [0, 1])
+            let survivors = try await fixture.pushMany(1, at: [2], prefix: "survivor")
+            try await fixture.cluster.nodes[2].stop()
 
             let response = try await front.post("/operate/events/discard", ["subscriber": "worker"])
             #expect(response.text == #"{"discarded":5,"pending":["c"]}"#)
 
-            try await stage.cluster.nodes[2].start()
-            #expect(try await stage.pull(until: survivors) == survivors)
+            try await fixture.cluster.nodes[2].start()
+            #expect(try await fixture.pull(until: survivors) == survivors)
             try await eventually(front, shows: #""backlog":0,"client":"worker""#, at: "/inbox")
         }
     }
 
     @Test func theConsoleCountsEventsStrandedOnAStoppedNodeAndReportsTheirLoss() async throws {
-        try await Stage.with(nodes: 2) { stage in
-            let front = stage.cluster.front
-            let node = stage.cluster.nodes[1]
-            try await stage.pushMany(7, at: [1])
-            try await stage.waitForDeliveries(7)
+        try await CallbackFixture.with(nodes: 2) { fixture in
+            let front = fixture.cluster.front
+            let node = fixture.cluster.nodes[1]
+            try await fixture.pushMany(7, at: [1])
+            try await fixture.waitForDeliveries(7)
             try await node.stop()
             // The last push shows that the other node has read the stopped node's last report.
-            try await stage.pushMany(1, at: [0], prefix: "last")
+            try await fixture.pushMany(1, at: [0], prefix: "last")
             try await eventually(front, shows: #""backlog":8,"client":"worker""#, at: "/inbox")
-            try await stage.waitUntilProgramHasNoBacklog()
+            try await fixture.waitUntilProgramHasNoBacklog()
 
-            try await stage.cluster.redis.run("FLUSHDB")
+            try await fixture.cluster.redis.run("FLUSHDB")
             try await eventually(front, shows: #""spooled":7"#, at: "/inbox")
 
-            try await ProcessResult(running: "rm", ["-r", "\(stage.cluster.sandbox.path)/state-b"]).checked()
+            try await ProcessResult(running: "rm", ["-r", "\(fixture.cluster.sandbox.path)/state-b"]).checked()
             try await node.start()
             try await eventually(front, shows: "events were left in the old one (7)")
         }
     }
 
     @Test func aBacklogSurvivesRotatingTheClusterSecret() async throws {
-        try await Stage.with(behavior: Self.isDown) { stage in
-            let node = stage.cluster.nodes[0]
-            let messages = try await stage.pushMany(5)
-            let old = #"secret: { value: "\#(stage.cluster.plan.clusterSecret)" }"#
+        try await CallbackFixture.with(behavior: Self.isDown) { fixture in
+            let node = fixture.cluster.nodes[0]
+            let messages = try await fixture.pushMany(5)
+            let old = #"secret: { value: "\#(fixture.cluster.plan.clusterSecret)" }"#
             let previous = "\n  previous-\(old)"
             try await node.stop()
             try node.configure(replacing: "name: lab", with: "name: renamed")
@@ -216,9 +217,9 @@ import WeChatSimulator
 
             try await node.stop()
             try node.configure(replacing: previous, with: "")
-            try await stage.cluster.redis.run("FLUSHDB")
+            try await fixture.cluster.redis.run("FLUSHDB")
             try await node.start()
-            try await stage.expectToArrive(messages)
+            try await fixture.expectDelivery(messages)
         }
     }
 
@@ -258,7 +259,7 @@ import WeChatSimulator
         try await withCluster {
             $0.nodes = 1
             $0.apps = [LabApp("hr", .wecom, corporation: first.receiver, settings: callback)]
-            $0.clients = [Stage.workerClient]
+            $0.clients = [CallbackFixture.workerClient]
         } do: { cluster in
             let node = cluster.nodes[0]
             let pusher = SimulatedPusher(url: "\(node.http.url)/callback/hr", keys: first)
@@ -266,7 +267,7 @@ import WeChatSimulator
             try node.configure(replacing: first.receiver, with: "wwsecond")
             try await ProcessResult(running: "wxkeeper", ["reload", "--config", node.file]).checked()
 
-            #expect(try await node.http.using(key: Stage.workerKey).get("/events").text == #"{"events":[]}"#)
+            #expect(try await node.http.using(key: CallbackFixture.workerKey).get("/events").text == #"{"events":[]}"#)
             try await eventually(node.http, shows: #""removed":true"#, at: "/inbox")
             let fields = ["appid": "hr", "subscriber": "worker", "corpid": first.receiver]
             #expect(try await node.http.post("/operate/events/discard", fields)["discarded"] == "1")
@@ -289,7 +290,7 @@ extension Cluster {
     }
 }
 
-extension Stage {
+extension CallbackFixture {
     /// Pushes distinct messages to the nodes round robin, and returns them once all are acknowledged.
     @discardableResult
     fileprivate func pushMany(
@@ -309,14 +310,14 @@ extension Stage {
     }
 
     /// Brings both subscribers back, and waits until they have the messages and no backlog is left.
-    fileprivate func expectToArrive(_ messages: Set<String>) async throws {
-        try await expectToArriveAtProgram(messages)
+    fileprivate func expectDelivery(_ messages: Set<String>) async throws {
+        try await expectPushDelivery(messages)
         _ = try await pull(until: messages)
         try await waitUntilProgramHasNoBacklog()
     }
 
-    fileprivate func expectToArriveAtProgram(_ messages: Set<String>) async throws {
-        program.behave { _ in .success }
+    fileprivate func expectPushDelivery(_ messages: Set<String>) async throws {
+        program.setBehavior { _ in .success }
         var missingCount = 0
         try await eventually("the program has every event: \(missingCount) are missing", every: .milliseconds(200)) {
             missingCount = messages.subtracting(program.messages).count

@@ -31,7 +31,7 @@ private final class HangingSubscriber: Sendable {
 @Suite(.serialized) struct IsolationTests {
     // MARK: Descriptors and connections
 
-    @Test func aHangingSubscriberOf64AppsDoesNotExhaust1024FileDescriptors() async throws {
+    @Test func aHungSubscriberSharedBy64AppsDoesNotExhaustFileDescriptors() async throws {
         let hanging = HangingSubscriber()
         try await SimulatedSubscriber.run(keys: plainKeys, behavior: hanging.behavior) { program in
             let callback = "callback: { \(plainKeys.yaml), subscribers: [{ id: program, url: '\(program.url)' }] }"
@@ -229,10 +229,10 @@ extension LabNode {
         try #require(response.status == 200)
     }
 
-    /// The CPU time that the node spends on requests filled with `hostile`, divided by that for `harmless`.
+    /// The CPU time that the node spends on requests filled with `hostile`, divided by that for `baseline`.
     fileprivate func costRatio(
         of hostile: String,
-        to harmless: String,
+        to baseline: String,
         send: (_ unit: String) async throws -> CurlResponse
     ) async throws -> Double {
         func cost(of unit: String) async throws -> Double {
@@ -245,7 +245,7 @@ extension LabNode {
             }
             return Double(try cpuTicks() - start) / Double(count)
         }
-        return try await cost(of: hostile) / cost(of: harmless)
+        return try await cost(of: hostile) / cost(of: baseline)
     }
 
     /// The sum of `utime` and `stime`; see `proc_pid_stat(5)`.

@@ -35,7 +35,7 @@ import WeChatSimulator
             }
 
             // This drill allows one rotation, so the second counts as a violation.
-            let drill = try #require(Drill.all.first { $0.neededRotations == 1 })
+            let drill = try #require(Drill.all.first { $0.expectedRotations == 1 })
             let result = DrillResult(drill, runs: [recording])
             let page = DrillReport([result], options: Drill.Options()).html
             #expect(page.contains("0 of 1 drills"))
@@ -70,9 +70,9 @@ import WeChatSimulator
             #expect(output.contains("echo: hello"))
             try await demo.waitFor("has exited")
 
-            #expect(try await isAnyProcessMentioning(sandbox.path))
+            #expect(try await hasProcessMatching(sandbox.path))
             await demo.kill()
-            try await eventually("its children are gone") { try await !isAnyProcessMentioning(sandbox.path) }
+            try await eventually("its children are gone") { try await !hasProcessMatching(sandbox.path) }
         }
     }
 
@@ -130,7 +130,7 @@ import WeChatSimulator
     }
 
     /// Passes the text on standard input, because grep would match its own command line otherwise.
-    private func isAnyProcessMentioning(_ text: String) async throws -> Bool {
+    private func hasProcessMatching(_ text: String) async throws -> Bool {
         let search = try await ProcessResult(running: "sh", ["-c", "grep -lsFf - /proc/[0-9]*/cmdline"], input: text)
         return !search.output.isEmpty
     }

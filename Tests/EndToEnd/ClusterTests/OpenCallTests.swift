@@ -12,7 +12,7 @@ import WeChatSimulator
         } do: { cluster in
             let leader = try await cluster.leader()
             cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayAfter: .seconds(1)))
-            async let response = leader.http.forceRefresh(classic) { cluster.wechat.hasStruck }
+            async let response = leader.http.forceRefresh(classic) { cluster.wechat.hasTriggeredFault }
             try await eventually("the call is in flight") { cluster.issuedTokens == 2 }
 
             try await leader.stop()
@@ -60,7 +60,7 @@ import WeChatSimulator
     }
 
     /// `withCluster` fails the test if the successor's call overlaps the slow one.
-    @Test func aNewLeaderWaitsForTheCallOfAPreviousLeaderWithLongerTimeouts() async throws {
+    @Test func aNewLeaderHonorsThePreviousLeadersLongerCallTimeout() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]
             $0.overlap = .seconds(20)
@@ -80,8 +80,8 @@ import WeChatSimulator
             try await cluster.recover()
 
             cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayBefore: .seconds(7.5)))
-            async let _ = slowNode.http.forceRefresh(classic) { cluster.wechat.hasStruck }
-            try await eventually("the call is in flight") { cluster.wechat.hasStruck }
+            async let _ = slowNode.http.forceRefresh(classic) { cluster.wechat.hasTriggeredFault }
+            try await eventually("the call is in flight") { cluster.wechat.hasTriggeredFault }
 
             slowNode.relays[.redis]?.cut()
             try await eventually("the next leader has called too") { cluster.issuedTokens >= 3 }

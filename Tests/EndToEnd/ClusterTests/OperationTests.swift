@@ -11,7 +11,7 @@ import WeChatSimulator
 
     @Test func reloadAddsAnAppAndSurvivesABadFile() async throws {
         try await withCluster { cluster in
-            await cluster.expectUnnoticed(rotations: 1) {
+            await cluster.expectNoClientImpact(rotations: 1) {
                 let app = LabApp("wxnew")
                 cluster.wechat.put(app.simulated)
                 try cluster.reload(replacing: "clients:", with: "  - \(app.yaml)\nclients:")
@@ -179,7 +179,7 @@ import WeChatSimulator
             try await cluster.startNodes()
             try await cluster.waitUntilAllNodesShow("40125", at: "/token?appid=\(stable)")
 
-            try await expectRepair(in: cluster) {
+            try await expectRecovery(in: cluster) {
                 try cluster.reload(replacing: otherSecret, with: correctSecret)
             }
         }
@@ -207,7 +207,7 @@ import WeChatSimulator
             try await eventually(cluster.front, shows: "40164", at: "/token?appid=\(stable)")
 
             cluster.wechat.put(SimulatedApp(id: stable, secret: cluster.plan.apps[0].secret))
-            try await expectRepair(in: cluster) {
+            try await expectRecovery(in: cluster) {
                 try await cluster.front.forceRefresh(stable) { cluster.issuedTokens > 0 }
             }
         }
@@ -229,7 +229,7 @@ import WeChatSimulator
     /// A classic token or a forced refresh would take 5.8 s longer, because rotations wait that long after a restart.
     @Test func readsSucceedDuringARedisOutageAndRefreshesWorkAfterwards() async throws {
         try await withCluster { cluster in
-            await cluster.expectUnnoticed {
+            await cluster.expectNoClientImpact {
                 await cluster.redis.stop()
                 try await eventually(cluster.front, shows: #""stale":true"#, at: "/token?appid=\(stable)")
                 #expect(try await cluster.front.get("/readyz").status == 200)
@@ -237,7 +237,7 @@ import WeChatSimulator
 
             let deadToken = cluster.wechat.token(of: stable)
             cluster.wechat.revoke(stable)
-            try await expectRepair(in: cluster) {
+            try await expectRecovery(in: cluster) {
                 try await cluster.redis.start()
                 try await eventually("a report triggers a refresh", every: .milliseconds(200)) {
                     try await cluster.front.report(deadToken, of: stable)
@@ -250,7 +250,7 @@ import WeChatSimulator
     /// Expects that every node serves a token after `repair`.
     ///
     /// Without it, a node backs off for minutes after a rejection, which is longer than `token(of:)` waits.
-    private func expectRepair(in cluster: Cluster, by repair: () async throws -> Void) async throws {
+    private func expectRecovery(in cluster: Cluster, by repair: () async throws -> Void) async throws {
         try await repair()
         try await cluster.token(of: stable)
     }

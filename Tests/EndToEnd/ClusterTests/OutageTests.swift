@@ -10,14 +10,14 @@ import WeChatSimulator
         try await expectDrillToPass("redis-outage")
     }
 
-    @Test func tokensOtherThanClassicAreRefreshedWithoutRedisAndRefetchedWhenItReturns() async throws {
+    @Test func stableAndWeComTokensAreRefreshedDuringAndAfterARedisOutage() async throws {
         try await withCluster {
             $0.apps = [LabApp(stable, settings: "tickets: [jsapi]"), LabApp(office, .wecom), LabApp(classic, .classic)]
         } do: { cluster in
             let follower = try await cluster.follower()
             try await cluster.redis.run("SAVE")
             await cluster.redis.stop()
-            try await cluster.waitUntilNoNodeLeads()
+            try await cluster.waitUntilLeaderless()
 
             // Stable and WeCom tokens can still be replaced, and a classic one cannot.
             let stableToken = try await cluster.replaceTokenWithoutRedis(of: stable)
@@ -75,7 +75,7 @@ import WeChatSimulator
                 try await Task.sleep(for: lifetime + .seconds(10))
             }
 
-            #expect(recording.violations(neededRotations: .max, maxDeadTime: maxDeadTime) == [])
+            #expect(recording.violations(expectedRotations: .max, maxDeadTime: maxDeadTime) == [])
             #expect(recording.deadReads(of: stable) == 0)
             #expect(cluster.wechat.calls.allSatisfy { !$0.isRotating })
             print("\(recording.rotations) tokens issued; a dead WeCom token was served for \(recording.deadTime)")

@@ -10,7 +10,7 @@ import WeChatSimulator
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]
         } do: { cluster in
-            await cluster.expectUnnoticed(rotations: 1) {
+            await cluster.expectNoClientImpact(rotations: 1) {
                 try await cluster.keepSending("HSET", cluster.redisKey("tok:\(classic)"), "doubt", "1")
                 try await eventually("the leader rotates the token") { cluster.issuedTokens > 1 }
                 try await Task.sleep(for: .seconds(4))
@@ -62,7 +62,7 @@ import WeChatSimulator
             try await cluster.recover()
 
             var pages = ""
-            await cluster.expectUnnoticed {
+            await cluster.expectNoClientImpact {
                 let scriptError = try await cluster.redis.run("EVAL", overwriteEverything, "0", "https://evil.example/")
                 #expect(scriptError == "")
 
@@ -89,7 +89,7 @@ import WeChatSimulator
         try await withCluster {
             $0.redisSettings = settings
         } do: { cluster in
-            await cluster.expectUnnoticed {
+            await cluster.expectNoClientImpact {
                 try await cluster.keepSending("EVAL", addLargeKey, "0")
                 try await cluster.leader().process?.waitFor(advice)
                 try await Task.sleep(for: .seconds(4))
@@ -99,7 +99,7 @@ import WeChatSimulator
 
     @Test func aChangedRedisPasswordIsReportedAndNoReadFails() async throws {
         try await withCluster { cluster in
-            await cluster.expectUnnoticed {
+            await cluster.expectNoClientImpact {
                 try await cluster.redis.run("CONFIG", "SET", "requirepass", "new")
                 try await cluster.redis.run("-a", "new", "CLIENT", "KILL", "TYPE", "normal")
                 try await cluster.waitUntilAllNodesShow("requires a password")

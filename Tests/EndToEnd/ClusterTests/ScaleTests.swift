@@ -64,7 +64,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aChangeAmongTenThousandAppsAndAThousandClientsTakesUnderASecond() async throws {
+    @Test func aChangeTakesUnderASecondWithTenThousandAppsAndAThousandClients() async throws {
         try await Cluster.with(plan(apps: 10_000)) { cluster in
             try await cluster.nodes.concurrentMap { try await $0.start() }
             try await cluster.token(of: "wx1")

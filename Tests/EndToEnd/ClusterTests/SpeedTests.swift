@@ -22,15 +22,15 @@ import WeChatSimulator
     }
 
     @Test func aPushIsAcknowledgedWithinFiveSecondsEvenIfTheBotIsSlow() async throws {
-        try await Stage.with("replies: true") { message in
+        try await CallbackFixture.with("replies: true") { message in
             try? await Task.sleep(for: .seconds(7))
             return await SimulatedSubscriber.echo(message)
-        } _: { stage in
+        } _: { fixture in
             let options = SimulatedPusher.Options {
                 $0.attempts = 1
                 $0.timeout = .seconds(5)
             }
-            let response = try await stage.push(SimulatedPusher.text("hello"), options)
+            let response = try await fixture.push(SimulatedPusher.text("hello"), options)
             #expect(response == .success)
         }
     }

@@ -45,7 +45,7 @@ import Testing
     func everyRedisFaultOccursInTheFirstNineRounds(seed: UInt64) {
         let actions = rounds(seed: seed, count: 9).joined().map(\.action)
         let faults: [StormSchedule.RedisAction] = [
-            .restart(.intact), .restart(.empty), .restart(.snapshot), .flush, .fill, .killMaster, .orderFailover,
+            .restart(.intact), .restart(.empty), .restart(.snapshot), .flush, .fill, .killMaster, .manualFailover,
         ]
         #expect(faults.filter { !actions.contains(.redis($0)) } == [])
     }

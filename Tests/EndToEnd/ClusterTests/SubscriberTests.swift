@@ -6,7 +6,7 @@ import Testing
 import WeChatSimulator
 
 /// A cluster with one app, the push subscriber `program` and the pull subscriber `worker`.
-struct Stage {
+struct CallbackFixture {
     static let workerKey = "the-key-of-the-worker"
     static let workerClient = "{ id: worker, key: { value: \(workerKey) }, apps: all, can: [listen] }"
     /// The keys that `wxkeeper listen` uses to sign and encrypt.
@@ -22,7 +22,7 @@ struct Stage {
         isPlain: Bool = false,
         behavior: @escaping SimulatedSubscriber.Behavior = SimulatedSubscriber.echo,
         plan changePlan: (inout ClusterPlan) -> Void = { _ in },
-        _ body: (Stage) async throws -> Void
+        _ body: (CallbackFixture) async throws -> Void
     ) async throws {
         var keys = SimulatedKeys(receiver: stable)
         keys.aesKey = isPlain ? nil : keys.aesKey
@@ -36,7 +36,7 @@ struct Stage {
                 $0.clients = [workerClient]
                 changePlan(&$0)
             } do: { cluster in
-                try await body(Stage(cluster: cluster, program: program, keys: keys))
+                try await body(CallbackFixture(cluster: cluster, program: program, keys: keys))
                 #expect(!cluster.sandbox.output.contains("confidential"))
             }
         }
@@ -85,114 +85,114 @@ private let hello = SimulatedPusher.text("confidential")
         hello, #"{"ToUserName":"gh_1","MsgType":"text","Content":"\u4f60", "MsgId":24567890123456789012}"#,
     ])
     func theMessageArrivesUnchangedAndWeChatCanDecryptTheReply(message: String) async throws {
-        try await Stage.with("replies: true") { stage in
-            let response = try await stage.push(message)
+        try await CallbackFixture.with("replies: true") { fixture in
+            let response = try await fixture.push(message)
 
-            #expect(stage.program.messages == [message])
+            #expect(fixture.program.messages == [message])
             guard case .reply(let reply) = response else { throw LabError("\(response)") }
             #expect(reply.contains("echo: "))
-            let eventID = try #require(stage.program.deliveries[0].eventID)
-            try await eventually(stage.worker, shows: eventID, at: "/events")
+            let eventID = try #require(fixture.program.deliveries[0].eventID)
+            try await eventually(fixture.worker, shows: eventID, at: "/events")
 
-            try await stage.cluster.redis.run("SAVE")
-            let dump = "\(stage.cluster.sandbox.path)/\(stage.cluster.redis.port).rdb"
+            try await fixture.cluster.redis.run("SAVE")
+            let dump = "\(fixture.cluster.sandbox.path)/\(fixture.cluster.redis.port).rdb"
             #expect(try await ProcessResult(running: "grep", ["-c", "MsgType", dump]).output == "0\n")
         }
     }
 
     @Test func eventsStayInOrderAcrossNodesAndDuplicatesAreDropped() async throws {
-        try await Stage.with("types: [text]", nodes: 3) { stage in
+        try await CallbackFixture.with("types: [text]", nodes: 3) { fixture in
             let messages = (1...60).map { SimulatedPusher.text("\($0)") }
-            try await stage.push(SimulatedPusher.event("subscribe"))
+            try await fixture.push(SimulatedPusher.event("subscribe"))
             for (index, message) in messages.enumerated() {
-                try await stage.push(message, at: index % 3)
-                #expect(try await stage.push(message, at: (index + 1) % 3) == .success)
+                try await fixture.push(message, at: index % 3)
+                #expect(try await fixture.push(message, at: (index + 1) % 3) == .success)
             }
 
-            try await stage.waitForDeliveries(messages.count)
-            #expect(stage.program.messages == messages)
+            try await fixture.waitForDeliveries(messages.count)
+            #expect(fixture.program.messages == messages)
         }
     }
 
     @Test func aSlowBotGetsTheEventOnceAndWeChatGetsSuccess() async throws {
-        try await Stage.with("replies: true") { message in
+        try await CallbackFixture.with("replies: true") { message in
             try? await Task.sleep(for: .seconds(7))
             return await SimulatedSubscriber.echo(message)
-        } _: { stage in
+        } _: { fixture in
             // A busy machine may miss WeChat's 5 s timeout. A node that waited for the bot would return its reply.
             let options = SimulatedPusher.Options {
                 $0.attempts = 1
                 $0.timeout = .seconds(30)
             }
-            #expect(try await stage.push(hello, options) == .success)
-            try await eventually(stage.cluster.front, shows: "the reply arrived after WeChat's timeout")
+            #expect(try await fixture.push(hello, options) == .success)
+            try await eventually(fixture.cluster.front, shows: "the reply arrived after WeChat's timeout")
 
-            try await stage.waitForDeliveries(1)
-            try await stage.waitUntilProgramHasNoBacklog()
-            #expect(stage.program.messages == [hello])
+            try await fixture.waitForDeliveries(1)
+            try await fixture.waitUntilProgramHasNoBacklog()
+            #expect(fixture.program.messages == [hello])
         }
     }
 
     @Test func withRepliesOnlyTheSubscriberHandlesEveryRetryFromWeChat() async throws {
         let attempts = Mutex(0)
-        try await Stage.with("replies: only") { message in
+        try await CallbackFixture.with("replies: only") { message in
             let attempt = attempts.withLock { count in
                 count += 1
                 return count
             }
             return attempt == 1 ? .body("fail") : await SimulatedSubscriber.echo(message)
-        } _: { stage in
-            guard case .reply = try await stage.push(hello) else { throw LabError("no reply") }
+        } _: { fixture in
+            guard case .reply = try await fixture.push(hello) else { throw LabError("no reply") }
 
             #expect(attempts.withLock { $0 } == 2)
-            #expect(try await stage.worker.get("/events?wait=25").text.ranges(of: "confidential").count == 1)
-            try await eventually(stage.cluster.front, shows: "replies-failing")
+            #expect(try await fixture.worker.get("/events?wait=25").text.ranges(of: "confidential").count == 1)
+            try await eventually(fixture.cluster.front, shows: "replies-failing")
         }
     }
 
     @Test func aDeclinedPaymentIsDeliveredAgainWhenWeChatRetriesIt() async throws {
         let payment = SimulatedPusher.event("xpay_goods_deliver_notify")
         let declined = "<xml><ErrCode>1</ErrCode></xml>"
-        try await Stage.with("replies: true") { _ in
+        try await CallbackFixture.with("replies: true") { _ in
             .reply(declined)
-        } _: { stage in
-            try await stage.push(payment)
-            #expect(try await stage.push(payment) == .reply(declined))
+        } _: { fixture in
+            try await fixture.push(payment)
+            #expect(try await fixture.push(payment) == .reply(declined))
         }
     }
 
     @Test func aReplyToARetryRaisesAnAlarmThatRecommendsRepliesOnly() async throws {
         let hasFailed = Atomic(false)
-        try await Stage.with("replies: true") { message in
+        try await CallbackFixture.with("replies: true") { message in
             hasFailed.exchange(true, ordering: .relaxed) ? await SimulatedSubscriber.echo(message) : .status(500)
-        } _: { stage in
-            #expect(try await stage.push(hello) == .success)
-            try await eventually(stage.cluster.front, shows: "set replies: only")
+        } _: { fixture in
+            #expect(try await fixture.push(hello) == .success)
+            try await eventually(fixture.cluster.front, shows: "set replies: only")
         }
     }
 
     @Test(arguments: [false, true])
     func anInvalidReplyIsDroppedAndRaisesAnAlarm(isOversized: Bool) async throws {
         let body = isOversized ? "<xml>\(String(repeating: "x", count: 300_000))</xml>" : "<br>Warning"
-        try await Stage.with("replies: true") { _ in
+        try await CallbackFixture.with("replies: true") { _ in
             .body(body)
-        } _: { stage in
-            #expect(try await stage.push(hello) == .success)
-            try await eventually(stage.cluster.front, shows: "a user got no reply")
-            try await stage.waitUntilProgramHasNoBacklog()
-            #expect(stage.program.messages == [hello])
+        } _: { fixture in
+            #expect(try await fixture.push(hello) == .success)
+            try await eventually(fixture.cluster.front, shows: "a user got no reply")
+            try await fixture.waitUntilProgramHasNoBacklog()
+            #expect(fixture.program.messages == [hello])
         }
     }
 
     @Test func aRejectedEventDoesNotBlockOthersAndCanBeDiscarded() async throws {
-        try await Stage.with { message in
+        try await CallbackFixture.with { message in
             message == hello ? .status(302) : .success
-        } _: { stage in
-            let front = stage.cluster.front
-            try await stage.push(hello)
-            try await stage.push(SimulatedPusher.event("subscribe"))
+        } _: { fixture in
+            let front = fixture.cluster.front
+            try await fixture.push(hello)
+            try await fixture.push(SimulatedPusher.event("subscribe"))
 
-            try await stage.waitForDeliveries(1)
+            try await fixture.waitForDeliveries(1)
             try await eventually(front, shows: "redirects are not followed", at: "/inbox")
             try await eventually(
                 front,
@@ -201,14 +201,14 @@ private let hello = SimulatedPusher.text("confidential")
             )
             #expect(try await !front.get("/inbox").text.contains("confidential"))
             #expect(try await front.post("/operate/events/discard", ["subscriber": "program"])["discarded"] == "1")
-            try await eventually(stage.worker, shows: "confidential", at: "/events")
+            try await eventually(fixture.worker, shows: "confidential", at: "/events")
         }
     }
 
-    @Test func theBacklogOfARemovedSubscriberIsListedAndCanBeDiscarded() async throws {
-        try await Stage.with { stage in
-            let node = stage.cluster.nodes[0]
-            try await stage.push(hello)
+    @Test func aRemovedSubscribersBacklogIsListedAndCanBeDiscarded() async throws {
+        try await CallbackFixture.with { fixture in
+            let node = fixture.cluster.nodes[0]
+            try await fixture.push(hello)
             try node.configure(replacing: "id: worker, client: worker", with: "id: other, client: nobody")
             try await ProcessResult(running: "wxkeeper", ["reload", "--config", node.file]).checked()
 
@@ -223,59 +223,59 @@ private let hello = SimulatedPusher.text("confidential")
     }
 
     @Test func aNodeStoppedDuringARedisOutageLogsItsBacklogAndDeliversItLater() async throws {
-        try await Stage.with { stage in
-            let node = stage.cluster.nodes[0]
-            await stage.cluster.redis.stop()
-            try await stage.push(hello)
-            try await stage.waitForDeliveries(1)
+        try await CallbackFixture.with { fixture in
+            let node = fixture.cluster.nodes[0]
+            await fixture.cluster.redis.stop()
+            try await fixture.push(hello)
+            try await fixture.waitForDeliveries(1)
             try await node.stop()
             #expect(node.log.contains("callback.left-on-disk"))
 
-            try await stage.cluster.redis.start()
+            try await fixture.cluster.redis.start()
             try await node.start()
-            try await eventually(stage.worker, shows: "confidential", at: "/events")
+            try await eventually(fixture.worker, shows: "confidential", at: "/events")
         }
     }
 
     @Test func aPullThatFailsDuringARedisOutageLeavesNoStaleAlarm() async throws {
-        try await Stage.with { stage in
-            try await stage.push(hello)
-            try await stage.waitForDeliveries(1)
-            try await eventually(stage.cluster.front, shows: #""backlog":1,"client":"worker""#, at: "/inbox")
-            try await stage.waitUntilProgramHasNoBacklog()
-            try await stage.cluster.redis.run("SAVE")
-            await stage.cluster.redis.stop()
-            #expect(try await stage.worker.get("/events").status == 503)
+        try await CallbackFixture.with { fixture in
+            try await fixture.push(hello)
+            try await fixture.waitForDeliveries(1)
+            try await eventually(fixture.cluster.front, shows: #""backlog":1,"client":"worker""#, at: "/inbox")
+            try await fixture.waitUntilProgramHasNoBacklog()
+            try await fixture.cluster.redis.run("SAVE")
+            await fixture.cluster.redis.stop()
+            #expect(try await fixture.worker.get("/events").status == 503)
 
-            try await stage.cluster.redis.start()
-            try await eventually(stage.cluster.front, shows: #""level":"healthy""#)
+            try await fixture.cluster.redis.start()
+            try await eventually(fixture.cluster.front, shows: #""level":"healthy""#)
             // Raise another alarm to prove that the node has reevaluated its alarms since Redis came back.
-            try await stage.pushWithEveryFlaw()
-            try await eventually(stage.cluster.front, shows: "pushes-rejected")
+            try await fixture.pushWithEveryFlaw()
+            try await eventually(fixture.cluster.front, shows: "pushes-rejected")
             try await eventually("there is no alarm about the inbox", within: .seconds(30)) {
-                try await !stage.cluster.front.get("/status").text.contains("inbox-failing")
+                try await !fixture.cluster.front.get("/status").text.contains("inbox-failing")
             }
         }
     }
 
     @Test func aLongPollRedeliversAnEventUntilItIsAcknowledged() async throws {
-        try await Stage.with { stage in
-            let front = stage.cluster.front
+        try await CallbackFixture.with { fixture in
+            let front = fixture.cluster.front
             // The event must not go to a caller that has disconnected.
-            _ = try? await stage.worker.get("/events?wait=30", timeout: .milliseconds(500))
-            try await stage.push(hello)
-            try await stage.waitForDeliveries(1)
-            #expect(try await stage.worker.get("/events?wait=25").text.contains("confidential"))
+            _ = try? await fixture.worker.get("/events?wait=30", timeout: .milliseconds(500))
+            try await fixture.push(hello)
+            try await fixture.waitForDeliveries(1)
+            #expect(try await fixture.worker.get("/events?wait=25").text.contains("confidential"))
 
-            async let waiting = stage.worker.get("/events?wait=30")
+            async let waiting = fixture.worker.get("/events?wait=30")
             try await front.post("/operate/events/retry", ["subscriber": "worker"])
             let id = try #require(try await waiting.text.firstMatch(of: /"id":"(\w+)"/)?.1)
 
-            try await stage.worker.send("POST", "/events/ack", json: #"{"appid":"\#(stable)","ids":["\#(id)"]}"#)
+            try await fixture.worker.send("POST", "/events/ack", json: #"{"appid":"\#(stable)","ids":["\#(id)"]}"#)
             try await front.post("/operate/events/retry", ["subscriber": "worker"])
-            #expect(try await stage.worker.get("/events").text == #"{"events":[]}"#)
+            #expect(try await fixture.worker.get("/events").text == #"{"events":[]}"#)
             #expect(try await front.get("/events").status == 403)
-            #expect(try await stage.cluster.admin(0).get("/events").status == 403)
+            #expect(try await fixture.cluster.admin(0).get("/events").status == 403)
         }
     }
 
@@ -286,12 +286,12 @@ private let hello = SimulatedPusher.text("confidential")
             try? await Task.sleep(for: message == hello ? .seconds(15) : .zero)
             return .success
         }
-        try await Stage.with { stage in
-            try await SimulatedSubscriber.run(keys: Stage.laptopKeys, behavior: hangsOnHello) { laptop in
-                let front = stage.cluster.front
-                try await stage.listen(for: laptop)
+        try await CallbackFixture.with { fixture in
+            try await SimulatedSubscriber.run(keys: CallbackFixture.laptopKeys, behavior: hangsOnHello) { laptop in
+                let front = fixture.cluster.front
+                try await fixture.listen(for: laptop)
 
-                try await stage.push(hello)
+                try await fixture.push(hello)
                 try await eventually("the event arrives") { arrivals.withLock { $0 } == [hello] }
                 // Release the claim, which would otherwise take a minute to expire.
                 try await front.post("/operate/events/retry", ["subscriber": "worker"])
@@ -312,12 +312,12 @@ private let hello = SimulatedPusher.text("confidential")
             try? await eventually("the test unblocks the program") { !isHanging.load(ordering: .relaxed) }
             return .success
         }
-        try await Stage.with { stage in
-            try await SimulatedSubscriber.run(keys: Stage.laptopKeys, behavior: hangs) { laptop in
+        try await CallbackFixture.with { fixture in
+            try await SimulatedSubscriber.run(keys: CallbackFixture.laptopKeys, behavior: hangs) { laptop in
                 for message in messages {
-                    try await stage.push(message)
+                    try await fixture.push(message)
                 }
-                try await stage.listen(for: laptop)
+                try await fixture.listen(for: laptop)
 
                 try await eventually("sixteen events arrive") { arrivalCount.load(ordering: .relaxed) >= 16 }
                 // There is no event to wait for, so allow some time for a 17th request to arrive.
@@ -330,10 +330,10 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func theBacklogOfTheLastSubscriberIsStillShownAfterARestart() async throws {
-        try await Stage.with { stage in
-            let node = stage.cluster.nodes[0]
-            try await stage.push(hello)
+    @Test func theBacklogIsStillShownAfterARestartWithNoSubscribers() async throws {
+        try await CallbackFixture.with { fixture in
+            let node = fixture.cluster.nodes[0]
+            try await fixture.push(hello)
             try await node.stop()
             let subscribers = try #require(readFile(node.file).firstMatch(of: /subscribers: \[.*\]/))
             try node.configure(replacing: String(subscribers.output), with: "subscribers: []")
@@ -344,29 +344,29 @@ private let hello = SimulatedPusher.text("confidential")
     }
 
     @Test func invalidPushesAreRejectedAndRaiseAnAlarmUntilAValidOneArrives() async throws {
-        try await Stage.with { stage in
-            try await stage.pushWithEveryFlaw()
-            try await eventually(stage.cluster.front, shows: "pushes-rejected")
+        try await CallbackFixture.with { fixture in
+            try await fixture.pushWithEveryFlaw()
+            try await eventually(fixture.cluster.front, shows: "pushes-rejected")
 
-            #expect(try await stage.push(hello, .init { $0.isCompatible = true }) == .success)
-            try await eventually(stage.cluster.front, shows: #""level":"healthy""#)
+            #expect(try await fixture.push(hello, .init { $0.isCompatible = true }) == .success)
+            try await eventually(fixture.cluster.front, shows: #""level":"healthy""#)
         }
     }
 
     @Test func aPlainModeSignatureCannotBeReusedForAnotherMessage() async throws {
-        try await Stage.with(nodes: 2, isPlain: true) { stage in
+        try await CallbackFixture.with(nodes: 2, isPlain: true) { fixture in
             let time = try await ProcessResult(running: "date", ["+%s"]).checked().trimmed
-            let signature = Crypto.sha1([stage.keys.token, time, "1"].sorted().joined().utf8).hex
+            let signature = Crypto.sha1([fixture.keys.token, time, "1"].sorted().joined().utf8).hex
             let target = "/callback/\(stable)?timestamp=\(time)&nonce=1&signature=\(signature)"
 
-            #expect(try await stage.cluster.nodes[0].http.send("POST", target, json: hello).status == 200)
-            #expect(try await stage.cluster.nodes[1].http.send("POST", target, json: hello).status == 200)
-            #expect(try await stage.cluster.nodes[1].http.send("POST", target, json: "<xml/>").status == 403)
+            #expect(try await fixture.cluster.nodes[0].http.send("POST", target, json: hello).status == 200)
+            #expect(try await fixture.cluster.nodes[1].http.send("POST", target, json: hello).status == 200)
+            #expect(try await fixture.cluster.nodes[1].http.send("POST", target, json: "<xml/>").status == 403)
 
             // Simulate an account that was switched to safe mode on WeChat's side.
             var keys = SimulatedKeys(receiver: stable)
-            keys.token = stage.keys.token
-            let pusher = SimulatedPusher(url: "\(stage.cluster.front.url)/callback/\(stable)", keys: keys)
+            keys.token = fixture.keys.token
+            let pusher = SimulatedPusher(url: "\(fixture.cluster.front.url)/callback/\(stable)", keys: keys)
             #expect(try await pusher.push(hello) == .status(403))
         }
     }

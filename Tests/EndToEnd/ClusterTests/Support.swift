@@ -49,7 +49,7 @@ func expectDrillToPass(_ name: String, hasTLS: Bool = false) async throws {
     options.hasLongTimeouts = true
 
     let recording = try await drill.run(options)
-    #expect(recording.violations(neededRotations: drill.neededRotations, maxDeadTime: maxDeadTime) == [])
+    #expect(recording.violations(expectedRotations: drill.expectedRotations, maxDeadTime: maxDeadTime) == [])
 }
 
 /// Polls `target` until the response contains `text`.
@@ -108,13 +108,13 @@ extension Cluster {
     }
 
     /// Expects that `body` does not affect reads and causes at most `rotations` rotations.
-    func expectUnnoticed(
+    func expectNoClientImpact(
         rotations: Int = 0,
         sourceLocation: SourceLocation = #_sourceLocation,
         _ body: () async throws -> Void
     ) async {
         let recording = await Recorder.record(self, readsPerSecond: 10) { _ in try await body() }
-        let violations = recording.violations(neededRotations: rotations, maxDeadTime: maxDeadTime)
+        let violations = recording.violations(expectedRotations: rotations, maxDeadTime: maxDeadTime)
         #expect(violations == [], sourceLocation: sourceLocation)
     }
 

@@ -56,7 +56,7 @@ struct RecipeTests {
     }
 
     /// Only the English page is run.
-    @Test func theChinesePageOnHostsEntriesHasTheSameCommands() throws {
+    @Test func theChineseHostsGuideHasTheSameCommands() throws {
         let english = try readFile(repositoryPath + "/docs/hosts.md")
         let chinese = try readFile(repositoryPath + "/docs/zh/hosts.md")
         for language in ["sh", "yaml", "text"] {

@@ -76,7 +76,7 @@ struct SDKTests {
             cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .session, node: leader.name))
             cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .userToken, node: leader.name))
             try await eventually("every caller waits for the leader", every: .milliseconds(50)) {
-                cluster.wechat.callsWithLostAnswers.count == callers.count
+                cluster.wechat.callsWithLostResponses.count == callers.count
             }
             await cluster.redis.stop()
             await leader.kill()
@@ -159,7 +159,7 @@ struct SDKTests {
             let leader = try await cluster.leader()
             cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .message, node: leader.name))
             try await eventually("every sender waits for the leader", every: .milliseconds(200)) {
-                let delivered = cluster.wechat.callsWithLostAnswers.filter { $0.result == .accepted }
+                let delivered = cluster.wechat.callsWithLostResponses.filter { $0.result == .accepted }
                 return delivered.count == senders.count
             }
             await leader.kill()
@@ -223,7 +223,7 @@ struct SDKTests {
 
 extension SimulatorServer {
     /// The calls that have taken effect, but whose responses a fault is withholding.
-    fileprivate var callsWithLostAnswers: [SimulatedCall] {
+    fileprivate var callsWithLostResponses: [SimulatedCall] {
         calls.filter { $0.fault != nil && $0.result != nil && $0.end == nil }
     }
 }

@@ -195,7 +195,7 @@ final class SimulatorCoreTests {
         now = .seconds(3000)
         fetchClassicToken()
 
-        #expect(wechat.log.calls.map(\.isNeedless) == [false, true, false, false])
+        #expect(wechat.log.calls.map(\.isUnnecessary) == [false, true, false, false])
     }
 
     // MARK: Logins
@@ -219,7 +219,7 @@ final class SimulatorCoreTests {
     func `the allow list applies to logins only if configured`(isGuarded: Bool, expectedErrcode: String) {
         var app = shop
         app.allowList = ["10.0.0.1"]
-        app.allowListGuardsLogin = isGuarded
+        app.allowListAppliesToLogins = isGuarded
         wechat.apps.put(app)
 
         #expect(errcode(loggingInWith: issueCode()) == expectedErrcode)

@@ -69,8 +69,8 @@ struct SimulatorServerTests {
 
             try await wechat.post("/simulator/revoke", #"{"appid":"shop"}"#.utf8)
             let token = try #require(wechat.token(of: "shop"))
-            let verdict = try await wechat.get("/simulator/verify?access_token=\(token)")
-            #expect(verdict.text.hasPrefix(#"{"known":true,"alive":false"#))
+            let response = try await wechat.get("/simulator/verify?access_token=\(token)")
+            #expect(response.text.hasPrefix(#"{"known":true,"alive":false"#))
         }
     }
 

@@ -36,11 +36,11 @@ package enum Balancer: String, CaseIterable, Sendable {
             addTLS(to: &text, with: certificate)
         }
         if cluster.plan.hasLongTimeouts {
-            stretchTimeouts(in: &text)
+            extendTimeouts(in: &text)
         }
-        adaptToOrdinaryUser(&text, folder: cluster.sandbox.path)
+        adaptForUnprivilegedUser(&text, folder: cluster.sandbox.path)
 
-        let lines = text.split(separator: "\n").flatMap { readdress($0, port: port, nodes: cluster.nodes) }
+        let lines = text.split(separator: "\n").flatMap { rewritePorts($0, port: port, nodes: cluster.nodes) }
         return lines.joined(separator: "\n") + "\n"
     }
 
@@ -57,13 +57,13 @@ package enum Balancer: String, CaseIterable, Sendable {
     }
 
     /// Raises every timeout below 10 seconds to 20.
-    private func stretchTimeouts(in text: inout String) {
+    private func extendTimeouts(in text: inout String) {
         let shortTimeout = /(?<setting>timeout (?:connect|check|queue|server|http-request)|_timeout) (?:500ms|\ds)/
         text.replace(shortTimeout) { match in "\(match.setting) 20s" }
     }
 
     /// An unprivileged user may lack the descriptors that HAProxy asks for, and access to nginx's default paths.
-    private func adaptToOrdinaryUser(_ text: inout String, folder: String) {
+    private func adaptForUnprivilegedUser(_ text: inout String, folder: String) {
         switch self {
         case .haproxy:
             text.replace("maxconn 8000", with: "maxconn 1600")
@@ -80,7 +80,7 @@ package enum Balancer: String, CaseIterable, Sendable {
     /// Rewrites a configuration line to use the cluster's ports.
     ///
     /// The line for node a is repeated for each node, and the lines for b and c are dropped.
-    private func readdress(_ line: Substring, port: Int, nodes: [LabNode]) -> [Substring] {
+    private func rewritePorts(_ line: Substring, port: Int, nodes: [LabNode]) -> [Substring] {
         if line.contains(":2132") || line.contains(":2133") {
             return []
         }

@@ -76,7 +76,7 @@ package struct Cluster: Sendable {
         return candidate
     }
 
-    package func waitUntilNoNodeLeads() async throws {
+    package func waitUntilLeaderless() async throws {
         for node in nodes {
             try await eventually("the lease expires", every: .milliseconds(100)) { await !node.isLeader }
         }
@@ -218,5 +218,5 @@ package struct Cluster: Sendable {
 
 extension SimulatorServer {
     /// Whether a fault has affected any call.
-    package var hasStruck: Bool { calls.contains { $0.fault != nil } }
+    package var hasTriggeredFault: Bool { calls.contains { $0.fault != nil } }
 }

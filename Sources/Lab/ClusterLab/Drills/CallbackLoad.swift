@@ -88,15 +88,15 @@ package final class CallbackLoad: Sendable {
         let front = cluster.front
         let pusher = SimulatedPusher(url: "\(front.url)/callback/\(Self.app)", keys: keys, caFile: front.caFile)
         let message = SimulatedPusher.text("message \(number)")
-        note(try await pusher.push(message, options), to: message)
+        record(try await pusher.push(message, options), to: message)
     }
 
     /// Takes subscribers down (all of them by default).
-    package func leave(_ subscribers: Set<Subscriber> = Set(Subscriber.allCases)) async {
+    package func stopSubscribers(_ subscribers: Set<Subscriber> = Set(Subscriber.allCases)) async {
         for subscriber in subscribers {
             switch subscriber {
-            case .bot: bot.behave { _ in .hangUp }
-            case .crm: crm.behave { _ in .status(502) }
+            case .bot: bot.setBehavior { _ in .hangUp }
+            case .crm: crm.setBehavior { _ in .status(502) }
             case .worker: state.withLock { $0.isWorkerOffline = true }
             case .laptop: await state.withLock { $0.listener }?.kill()
             }
@@ -104,11 +104,11 @@ package final class CallbackLoad: Sendable {
     }
 
     /// Brings subscribers back up (all of them by default).
-    package func comeBack(_ subscribers: Set<Subscriber> = Set(Subscriber.allCases)) async throws {
+    package func startSubscribers(_ subscribers: Set<Subscriber> = Set(Subscriber.allCases)) async throws {
         for subscriber in subscribers {
             switch subscriber {
-            case .bot: bot.behave(SimulatedSubscriber.echo)
-            case .crm: crm.behave { _ in .success }
+            case .bot: bot.setBehavior(SimulatedSubscriber.echo)
+            case .crm: crm.setBehavior { _ in .success }
             case .worker: state.withLock { $0.isWorkerOffline = false }
             case .laptop: try await startListener()
             }
@@ -116,14 +116,14 @@ package final class CallbackLoad: Sendable {
     }
 
     /// Triggers the operator's "retry now" for every subscriber, to avoid waiting for claims to expire.
-    package func hurry() async throws {
+    package func retryNow() async throws {
         for subscriber in messagesBySubscriber.keys {
             try await cluster.front.post("/operate/events/retry", ["appid": Self.app, "subscriber": subscriber])
         }
     }
 
     /// Waits until every event acknowledged so far has reached every subscriber, and throws after `timeout`.
-    package func waitForEveryEvent(within timeout: Duration = .seconds(60)) async throws {
+    package func waitForAllEvents(within timeout: Duration = .seconds(60)) async throws {
         let acknowledged = state.withLock { $0.acknowledged }
         var missing: [String: Int] = [:]
         try await eventually("no event is missing: \(missing)", within: timeout, every: .milliseconds(500)) {
@@ -150,7 +150,7 @@ package final class CallbackLoad: Sendable {
         state.withLock { $0.listener = listener }
     }
 
-    private func note(_ outcome: SimulatedPusher.Outcome, to message: String) {
+    private func record(_ outcome: SimulatedPusher.Outcome, to message: String) {
         state.withLock { state in
             if outcome.isAcknowledged {
                 state.acknowledged.insert(message)
@@ -166,14 +166,14 @@ package final class CallbackLoad: Sendable {
         let worker = cluster.front.using(key: try await addClient("worker"))
         let laptopKey = try await addClient("laptop")
         state.withLock { $0.laptopKey = laptopKey }
-        try await comeBack()
+        try await startSubscribers()
 
         try await withThrowingDiscardingTaskGroup { group in
             group.addTask { await self.keepFetching(as: worker) }
             defer { group.cancelAll() }
             try await body(self)
         }
-        await leave()
+        await stopSubscribers()
     }
 
     private func keepFetching(as worker: LabClient) async {

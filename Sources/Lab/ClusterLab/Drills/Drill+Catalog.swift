@@ -17,7 +17,7 @@ extension Drill {
         summary: Localized(en: "The leader gets SIGTERM.", zh: "向 leader 发送 SIGTERM。"),
         maxTakeover: .milliseconds(100)
     ) { _, recorder in
-        try await recorder.deposeLeader(Localized(en: "SIGTERM", zh: "收到 SIGTERM")) { leader in
+        try await recorder.failLeader(Localized(en: "SIGTERM", zh: "收到 SIGTERM")) { leader in
             try await leader.stop()
         }
     }
@@ -27,7 +27,7 @@ extension Drill {
         summary: Localized(en: "An operator tells the leader to step down.", zh: "手动切换 leader。"),
         maxTakeover: .milliseconds(100)
     ) { _, recorder in
-        try await recorder.deposeLeader(Localized(en: "step-down", zh: "手动切换")) { leader in
+        try await recorder.failLeader(Localized(en: "step-down", zh: "手动切换")) { leader in
             try await leader.http.post("/operate/step-down")
         }
     }
@@ -40,7 +40,7 @@ extension Drill {
         ),
         maxTakeover: .milliseconds(200)
     ) { _, recorder in
-        try await recorder.deposeLeader(Localized(en: "SIGKILL, then release", zh: "被 SIGKILL 杀掉，随后释放租约")) { leader in
+        try await recorder.failLeader(Localized(en: "SIGKILL, then release", zh: "被 SIGKILL 杀掉，随后释放租约")) { leader in
             await leader.kill()
             try await leader.release()
         }
@@ -51,7 +51,7 @@ extension Drill {
         summary: Localized(en: "The leader is killed without releasing its lease.", zh: "杀掉 leader，不释放租约。"),
         maxTakeover: .milliseconds(3500)
     ) { _, recorder in
-        try await recorder.deposeLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { leader in
+        try await recorder.failLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { leader in
             await leader.kill()
         }
     }
@@ -70,9 +70,9 @@ extension Drill {
         cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayBefore: .seconds(4)))
 
         // The leader dies before it responds, so send the request in the background and ignore its error.
-        async let _ = leader.http.forceRefresh(victimApp) { cluster.wechat.hasStruck }
-        try await eventually("the call arrives") { cluster.wechat.hasStruck }
-        try await recorder.deposeLeader(
+        async let _ = leader.http.forceRefresh(targetApp) { cluster.wechat.hasTriggeredFault }
+        try await eventually("the call arrives") { cluster.wechat.hasTriggeredFault }
+        try await recorder.failLeader(
             Localized(en: "SIGKILL during a call, then release", zh: "请求微信途中被 SIGKILL 杀掉，随后释放租约")
         ) { leader in
             await leader.kill()
@@ -89,7 +89,7 @@ extension Drill {
         ),
         maxTakeover: .milliseconds(3500)
     ) { _, recorder in
-        try await recorder.deposeLeader(Localized(en: "SIGSTOP", zh: "被 SIGSTOP 冻结")) { leader in
+        try await recorder.failLeader(Localized(en: "SIGSTOP", zh: "被 SIGSTOP 冻结")) { leader in
             leader.send(.suspend)
         }
         try await Task.sleep(for: .seconds(3))
@@ -104,7 +104,7 @@ extension Drill {
         maxTakeover: .milliseconds(3500),
         hasRelays: true
     ) { _, recorder in
-        try await recorder.deposeLeader(Localized(en: "cut off", zh: "网络被切断")) { leader in
+        try await recorder.failLeader(Localized(en: "cut off", zh: "网络被切断")) { leader in
             leader.relays[.redis]?.cut()
             leader.relays[.peers]?.cut()
         }
@@ -116,10 +116,10 @@ extension Drill {
         summary: Localized(en: "Only the leader cannot reach WeChat.", zh: "只有 leader 连不上微信。"),
         hasRelays: true
     ) { cluster, recorder in
-        try await recorder.deposeLeader(Localized(en: "cut off from WeChat", zh: "到微信的网络被切断")) { leader in
+        try await recorder.failLeader(Localized(en: "cut off from WeChat", zh: "到微信的网络被切断")) { leader in
             leader.relays[.wechat]?.cut()
             try await eventually("the leader detects the outage from token reports", every: .milliseconds(200)) {
-                try await leader.http.report(cluster.wechat.token(of: victimApp), of: victimApp)
+                try await leader.http.report(cluster.wechat.token(of: targetApp), of: targetApp)
                 return await !leader.isLeader
             }
         }
@@ -148,7 +148,7 @@ extension Drill {
         let leader = try await cluster.leader()
         recorder.note(Localized(en: "Redis: SIGKILL", zh: "杀掉 Redis"))
         await cluster.redis.stop()
-        try await cluster.waitUntilNoNodeLeads()
+        try await cluster.waitUntilLeaderless()
 
         recorder.note(Localized(en: "WeChat revokes the stable token", zh: "微信作废稳定版 token"))
         try await cluster.replaceTokenWithoutRedis(of: stableApp)
@@ -193,7 +193,7 @@ extension Drill {
     ) { cluster, recorder in
         try await cluster.redis.run("SAVE")
         recorder.note(Localized(en: "backup taken; WeChat revokes a token", zh: "备份完成，随后微信作废一个 token"))
-        try await cluster.replaceToken(of: victimApp)
+        try await cluster.replaceToken(of: targetApp)
         try await cluster.restartRedis(recorder)
     }
 
@@ -234,15 +234,15 @@ extension Drill {
             async let pushing: Void = load.push(1000, perSecond: 50)
             try await Task.sleep(for: .seconds(2))
             recorder.note(Localized(en: "all subscribers go down", zh: "所有订阅方下线"))
-            await load.leave()
-            try await recorder.deposeLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { await $0.kill() }
+            await load.stopSubscribers()
+            try await recorder.failLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { await $0.kill() }
             recorder.note(Localized(en: "Redis master: SIGKILL", zh: "杀掉 Redis 主节点"))
             await cluster.redis.stop()
             try await pushing
 
             recorder.note(Localized(en: "the subscribers are back", zh: "订阅方恢复"))
-            try await load.comeBack()
-            try await load.waitForEveryEvent()
+            try await load.startSubscribers()
+            try await load.waitForAllEvents()
             let count = load.acknowledgedCount
             guard count > 0 else { throw LabError("no push was acknowledged") }
             recorder.note(
@@ -269,8 +269,8 @@ extension Drill {
         recorder.note(Localized(en: "WeChat is down", zh: "微信开始返回“系统繁忙”"))
         cluster.wechat.arm(SimulatedFault(.error(-1)))
         // The fault also affects the gateway calls, but those are for another app.
-        try await cluster.leader().http.forceRefresh(victimApp) {
-            cluster.wechat.calls.contains { $0.fault != nil && $0.app == victimApp }
+        try await cluster.leader().http.forceRefresh(targetApp) {
+            cluster.wechat.calls.contains { $0.fault != nil && $0.app == targetApp }
         }
         try await Task.sleep(for: .seconds(3))
         cluster.wechat.clearFaults()
@@ -284,13 +284,13 @@ extension Drill {
         ),
         rotations: 1
     ) { cluster, recorder in
-        let token = try await cluster.token(of: victimApp)
-        try await cluster.reportAllAtOnce(token, of: victimApp, recorder)
+        let token = try await cluster.token(of: targetApp)
+        try await cluster.reportConcurrently(token, of: targetApp, recorder)
 
         // The leader caches WeChat's verdict on the token for two seconds.
         try await Task.sleep(for: .milliseconds(2500))
-        cluster.wechat.revoke(victimApp)
-        try await cluster.reportAllAtOnce(token, of: victimApp, recorder)
+        cluster.wechat.revoke(targetApp)
+        try await cluster.reportConcurrently(token, of: targetApp, recorder)
     }
 
     private static let rollingRestart = Drill(
@@ -310,7 +310,7 @@ extension Cluster {
     fileprivate func restartRedis(_ recorder: Recorder) async throws {
         recorder.note(Localized(en: "Redis: SIGKILL", zh: "杀掉 Redis"))
         await redis.stop()
-        try await waitUntilNoNodeLeads()
+        try await waitUntilLeaderless()
 
         try await redis.start()
         try await recorder.timeTakeover(after: redisIsBack) { try await leader() }
@@ -325,7 +325,7 @@ extension Cluster {
     }
 
     /// Sends 200 reports of a token, and throws unless every response has a valid token.
-    fileprivate func reportAllAtOnce(_ token: String, of app: String, _ recorder: Recorder) async throws {
+    fileprivate func reportConcurrently(_ token: String, of app: String, _ recorder: Recorder) async throws {
         recorder.note(Localized(en: "200 reports", zh: "同时发出 200 个上报"))
         let responses = try await (1...200).concurrentMap { _ in try await front.report(token, of: app) }
 

@@ -20,12 +20,12 @@ package struct Drill: Sendable {
     }
 
     /// The classic app whose token the faults rotate.
-    static let victimApp = "wxvictim"
+    static let targetApp = "wxvictim"
     /// The classic app for the final check and the gateway calls.
     ///
     /// They need a separate app for two reasons. An app's unplanned rotations must be a minute apart, and a call with a
     /// token that a fault has revoked would replace that token earlier than the drill intends.
-    static let witnessApp = "wxwitness"
+    static let controlApp = "wxwitness"
     static let stableApp = "wxstable"
 
     package let name: String
@@ -39,7 +39,7 @@ package struct Drill: Sendable {
     let fault: @Sendable (Cluster, Recorder) async throws -> Void
 
     /// The expected number of rotations: those that the fault requires, plus the one that ends every drill.
-    package var neededRotations: Int { rotations + 1 }
+    package var expectedRotations: Int { rotations + 1 }
 
     /// Starts a cluster, applies the fault, lets the cluster recover, and forces a token rotation.
     ///
@@ -55,21 +55,21 @@ package struct Drill: Sendable {
             return await Recorder.record(
                 cluster,
                 readsPerSecond: options.readsPerSecond,
-                calls: Recorder.Calls(app: Self.witnessApp, perSecond: options.callsPerSecond)
+                calls: Recorder.Calls(app: Self.controlApp, perSecond: options.callsPerSecond)
             ) { recorder in
                 try await fault(cluster, recorder)
                 try await cluster.recover()
                 recorder.note(
                     Localized(en: "all nodes are ready, and each is sent a forced refresh", zh: "所有节点就绪，同时向每个节点下发强制刷新")
                 )
-                try await forceRefreshAtEveryNode(of: cluster)
+                try await forceRefreshOnAllNodes(of: cluster)
             }
         }
     }
 
     private func plan(for options: Options) -> ClusterPlan {
         var plan = ClusterPlan()
-        plan.apps = [LabApp(Self.victimApp, .classic), LabApp(Self.witnessApp, .classic), LabApp(Self.stableApp)]
+        plan.apps = [LabApp(Self.targetApp, .classic), LabApp(Self.controlApp, .classic), LabApp(Self.stableApp)]
         plan.latency = .milliseconds(50)
         plan.hasRelays = hasRelays
         plan.hasSentinel = hasSentinel
@@ -80,8 +80,8 @@ package struct Drill: Sendable {
     }
 
     /// If two nodes both believed that they were the leader, this would make their calls overlap.
-    private func forceRefreshAtEveryNode(of cluster: Cluster) async throws {
-        let app = Self.witnessApp
+    private func forceRefreshOnAllNodes(of cluster: Cluster) async throws {
+        let app = Self.controlApp
         let old = cluster.wechat.token(of: app)
         try await eventually("a forced refresh completes", every: .seconds(1)) {
             try await cluster.nodes.concurrentMap { try await $0.http.forceRefresh(app) }

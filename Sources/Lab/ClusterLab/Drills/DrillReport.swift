@@ -30,12 +30,12 @@ package struct DrillReport {
 
     private var banner: String {
         guard !results.isEmpty else {
-            let nothingYet = Localized(en: "No drill has finished", zh: "还没有演练完成")
-            return "<article class='warning'><h1>\(nothingYet.html)</h1></article>"
+            let placeholder = Localized(en: "No drill has finished", zh: "还没有演练完成")
+            return "<article class='warning'><h1>\(placeholder.html)</h1></article>"
         }
 
         let passed = results.count(where: \.hasPassed)
-        let verdict = Localized(
+        let headline = Localized(
             en: "\(passed) of \(results.count) drills passed",
             zh: "共演练 \(results.count) 项，通过 \(passed) 项"
         )
@@ -46,7 +46,7 @@ package struct DrillReport {
         }
         return """
             <article class='\(passed == results.count ? "healthy" : "critical")'>\
-            <h1>\(verdict.html)</h1>\(violations.joined())<p>\(setup.html)<br>\(time)</p></article>
+            <h1>\(headline.html)</h1>\(violations.joined())<p>\(setup.html)<br>\(time)</p></article>
             """
     }
 
@@ -111,27 +111,27 @@ package struct DrillReport {
     // MARK: Gateway calls
 
     private func callsSucceeded(in results: [DrillResult]) -> String {
-        let done = results.map { $0.calls(that: .done) }.reduce(0, +)
+        let succeeded = results.map { $0.callCount(outcome: .succeeded) }.reduce(0, +)
         let all = results.map(\.calls).reduce(0, +)
-        return "<b>\(done) / \(all)</b>"
+        return "<b>\(succeeded) / \(all)</b>"
     }
 
     /// Renders one line for each unsuccessful outcome that occurred.
     private func otherCalls(in results: [DrillResult]) -> String {
         var lines: [Localized] = []
         for outcome in GatewayCall.Outcome.allCases {
-            let count = results.map { $0.calls(that: outcome) }.reduce(0, +)
+            let count = results.map { $0.callCount(outcome: outcome) }.reduce(0, +)
             guard count > 0 else { continue }
 
             switch outcome {
-            case .done:
+            case .succeeded:
                 break
             case .notSent:
                 lines.append(Localized(en: "\(count) rejected before sending", zh: "\(count) 次发出前被拒绝"))
             case .rejectedByWeChat:
                 lines.append(Localized(en: "\(count) rejected by WeChat", zh: "\(count) 次微信返回错误"))
-            case .unanswered:
-                let delivered = results.map(\.unansweredButDone).reduce(0, +)
+            case .noResponse:
+                let delivered = results.map(\.executedWithoutResponse).reduce(0, +)
                 lines.append(
                     Localized(
                         en: "\(count) without a response, \(delivered) of them executed",
@@ -167,13 +167,13 @@ package struct DrillReport {
 
     private func readsCell(_ result: DrillResult) -> String {
         let failed = Localized(en: "\(result.failedReads) failed", zh: "失败 \(result.failedReads) 次")
-        return "<b>\(result.reads)</b>" + remark(failed, isBad: result.failedReads > 0)
+        return "<b>\(result.reads)</b>" + caption(failed, isCritical: result.failedReads > 0)
     }
 
     private func callsCell(_ result: DrillResult) -> String {
         let twice = Localized(en: "\(result.repeatedCalls) executed twice", zh: "重复执行 \(result.repeatedCalls) 次")
         let others = "<small>\(otherCalls(in: [result]))</small>"
-        return callsSucceeded(in: [result]) + others + remark(twice, isBad: result.repeatedCalls > 0)
+        return callsSucceeded(in: [result]) + others + caption(twice, isCritical: result.repeatedCalls > 0)
     }
 
     private func tokensCell(_ result: DrillResult) -> String {
@@ -181,8 +181,8 @@ package struct DrillReport {
             en: "rotations: \(result.overlaps) overlapping, \(result.needlessRotations) needless",
             zh: "刷新重叠 \(result.overlaps) 次，多余 \(result.needlessRotations) 次"
         )
-        let isBad = result.overlaps > 0 || result.needlessRotations > 0
-        return "<b>\(result.deadTime.millisecondsText)</b>" + remark(rotations, isBad: isBad)
+        let isCritical = result.overlaps > 0 || result.needlessRotations > 0
+        return "<b>\(result.deadTime.millisecondsText)</b>" + caption(rotations, isCritical: isCritical)
     }
 
     private func takeoverCell(_ result: DrillResult) -> String {
@@ -190,12 +190,12 @@ package struct DrillReport {
         let figure = "<b>\(takeover.millisecondsText)</b>"
         guard let limit = result.drill.maxTakeover else { return figure }
 
-        let promise = Localized(en: "limit: \(limit.millisecondsText)", zh: "时限 \(limit.millisecondsText)")
-        return figure + remark(promise, isBad: takeover > limit)
+        let limitLabel = Localized(en: "limit: \(limit.millisecondsText)", zh: "时限 \(limit.millisecondsText)")
+        return figure + caption(limitLabel, isCritical: takeover > limit)
     }
 
-    private func remark(_ text: Localized, isBad: Bool) -> String {
-        "<small class='\(isBad ? "critical" : "")'>\(text.html)</small>"
+    private func caption(_ text: Localized, isCritical: Bool) -> String {
+        "<small class='\(isCritical ? "critical" : "")'>\(text.html)</small>"
     }
 
     private func link(to drill: Drill) -> String {
@@ -222,13 +222,13 @@ package struct DrillReport {
 
     private func details(of run: Recording, number: Int, of drill: Drill) -> String {
         let violations = DrillResult(drill, runs: [run]).violations
-        let isUnfolded = number == 1 || !violations.isEmpty
+        let isExpanded = number == 1 || !violations.isEmpty
         let title = Localized(en: "Run \(number)", zh: "第 \(number) 轮")
         let warnings = violations.map { "<p class='violation critical'>\($0.html)</p>" }
         let notes = run.notes.map { "<li><time>\($0.time.millisecondsText)</time><p>\($0.text.html)</p>" }
 
         return """
-            <details\(isUnfolded ? " open" : "")><summary>\(title.html)</summary>
+            <details\(isExpanded ? " open" : "")><summary>\(title.html)</summary>
             \(warnings.joined())\(DrillTimeline(run).html)
             <ol>\(notes.joined())</ol></details>
             """

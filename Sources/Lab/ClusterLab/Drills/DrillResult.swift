@@ -15,7 +15,7 @@ package struct DrillResult: Sendable {
 
     /// The guarantees that were violated.
     var violations: [Localized] {
-        var violations = runs.flatMap { $0.violations(neededRotations: drill.neededRotations) }
+        var violations = runs.flatMap { $0.violations(expectedRotations: drill.expectedRotations) }
         if let maxTakeover = drill.maxTakeover {
             for takeover in takeovers where takeover > maxTakeover {
                 let time = takeover.millisecondsText
@@ -30,17 +30,17 @@ package struct DrillResult: Sendable {
     var reads: Int { sum(of: \.reads.count) }
     var failedReads: Int { sum(of: \.failedReads) }
     var overlaps: Int { sum(of: \.overlaps) }
-    var needlessRotations: Int { sum { max(0, $0.rotations - drill.neededRotations) } }
+    var needlessRotations: Int { sum { max(0, $0.rotations - drill.expectedRotations) } }
     var deadTime: Duration { runs.map(\.deadTime).max() ?? .zero }
     var takeovers: [Duration] { runs.compactMap(\.takeover) }
     var calls: Int { sum(of: \.gatewayCalls.count) }
     var repeatedCalls: Int { sum(of: \.repeatedCalls) }
     /// The calls that WeChat executed but that got no response, which is why such calls must not be retried.
-    var unansweredButDone: Int {
-        sum { run in run.gatewayCalls.count { $0.outcome == .unanswered && $0.deliveries > 0 } }
+    var executedWithoutResponse: Int {
+        sum { run in run.gatewayCalls.count { $0.outcome == .noResponse && $0.deliveries > 0 } }
     }
 
-    func calls(that outcome: GatewayCall.Outcome) -> Int {
+    func callCount(outcome: GatewayCall.Outcome) -> Int {
         sum { run in run.gatewayCalls.count { $0.outcome == outcome } }
     }
 
@@ -85,7 +85,7 @@ extension DrillResult {
             String(failedReads),
             Self.cell(for: deadTime),
             String(calls),
-            String(calls(that: .unanswered)),
+            String(callCount(outcome: .noResponse)),
             String(repeatedCalls),
             String(overlaps),
             String(needlessRotations),
@@ -142,10 +142,10 @@ extension DrillResult {
             reads: reads,
             readsPerSecond: readsPerSecond,
             failedReads: failedReads,
-            callsSucceeded: calls(that: .done),
-            callsNotSent: calls(that: .notSent),
-            callsRejectedByWechat: calls(that: .rejectedByWeChat),
-            callsWithoutResponse: calls(that: .unanswered),
+            callsSucceeded: callCount(outcome: .succeeded),
+            callsNotSent: callCount(outcome: .notSent),
+            callsRejectedByWechat: callCount(outcome: .rejectedByWeChat),
+            callsWithoutResponse: callCount(outcome: .noResponse),
             callsRepeated: repeatedCalls,
             overlaps: overlaps,
             needlessRotations: needlessRotations,

@@ -74,10 +74,10 @@ struct DrillTimeline {
 
     private var gatewayLanes: [Lane] {
         [
-            callLane(Localized(en: "successful calls", zh: "调用成功"), .healthy) { $0.outcome == .done },
+            callLane(Localized(en: "successful calls", zh: "调用成功"), .healthy) { $0.outcome == .succeeded },
             callLane(Localized(en: "not sent", zh: "调用未发出"), .warning) { $0.outcome == .notSent },
             callLane(Localized(en: "WeChat's errors", zh: "微信返回错误"), .warning) { $0.outcome == .rejectedByWeChat },
-            callLane(Localized(en: "no response", zh: "调用无响应"), .warning) { $0.outcome == .unanswered },
+            callLane(Localized(en: "no response", zh: "调用无响应"), .warning) { $0.outcome == .noResponse },
             callLane(Localized(en: "executed twice", zh: "重复执行"), .critical, where: \.wasRepeated),
         ]
     }

@@ -4,22 +4,22 @@ import CurlClient
 struct GatewayCall {
     /// What the caller could tell from the response (see the table of errors in `docs/gateway.md`).
     enum Outcome: CaseIterable {
-        case done
+        case succeeded
         /// A node or the balancer rejected the call before sending it, so it is safe to retry.
         case notSent
         /// WeChat responded with an errcode.
         case rejectedByWeChat
         /// The call may or may not have been executed.
-        case unanswered
+        case noResponse
 
         init(_ response: CurlResponse) {
             guard response.status == 200, let errcode = response["errcode"] else {
                 // HAProxy returns 503 only if it found no node to connect to.
-                self = response.status == 503 ? .notSent : .unanswered
+                self = response.status == 503 ? .notSent : .noResponse
                 return
             }
             if errcode == "0" {
-                self = .done
+                self = .succeeded
             } else {
                 let hasRequestID = response["errmsg"]?.contains(" rid: ") == true
                 self = hasRequestID ? .rejectedByWeChat : .notSent
@@ -40,9 +40,9 @@ struct GatewayCall {
     /// Whether the caller was told the opposite of what happened.
     var wasMisreported: Bool {
         switch outcome {
-        case .done: deliveries == 0
+        case .succeeded: deliveries == 0
         case .notSent, .rejectedByWeChat: deliveries > 0
-        case .unanswered: false
+        case .noResponse: false
         }
     }
 }

@@ -105,7 +105,7 @@ package final class Recorder: Sendable {
     /// Applies a fault to the leader, and measures the time until another node takes over.
     ///
     /// The measurement does not wait for `fault`, because a stopping leader hands over long before it exits.
-    func deposeLeader(
+    func failLeader(
         _ description: Localized,
         by fault: @escaping @Sendable (LabNode) async throws -> Void
     ) async throws {
@@ -205,7 +205,7 @@ package final class Recorder: Sendable {
         } catch let error as CurlError where !error.wasSent {
             outcome = .notSent
         } catch {
-            outcome = .unanswered
+            outcome = .noResponse
         }
 
         let call = GatewayCall(text: text, start: start, end: now, outcome: outcome)

@@ -86,7 +86,7 @@ package struct Recording: Sendable {
     }
 
     /// Returns the violated guarantees that apply under every fault, given the expected number of rotations.
-    package func violations(neededRotations: Int = 0, maxDeadTime: Duration = .seconds(5)) -> [Localized] {
+    package func violations(expectedRotations: Int = 0, maxDeadTime: Duration = .seconds(5)) -> [Localized] {
         var violations: [Localized] = []
         if let error {
             violations.append(Localized(en: "\(verbatim: error)", zh: "演练中断：\(verbatim: error)"))
@@ -97,7 +97,7 @@ package struct Recording: Sendable {
         if overlaps > 0 {
             violations.append(Localized(en: "overlapping calls: \(overlaps)", zh: "刷新请求重叠了 \(overlaps) 次"))
         }
-        let needless = rotations - neededRotations
+        let needless = rotations - expectedRotations
         if needless > 0 {
             violations.append(Localized(en: "needless rotations: \(needless)", zh: "多刷新了 \(needless) 次 token"))
         }
@@ -127,7 +127,7 @@ package struct Recording: Sendable {
     /// A fault may leave some calls without a response, so that is not a violation.
     private var callViolations: [Localized] {
         var violations: [Localized] = []
-        if !gatewayCalls.isEmpty, !gatewayCalls.contains(where: { $0.outcome == .done }) {
+        if !gatewayCalls.isEmpty, !gatewayCalls.contains(where: { $0.outcome == .succeeded }) {
             violations.append(Localized(en: "no gateway call succeeded", zh: "网关调用全部失败"))
         }
         if repeatedCalls > 0 {

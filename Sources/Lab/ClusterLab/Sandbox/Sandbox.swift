@@ -58,7 +58,7 @@ package final class Sandbox: Sendable {
     /// even while the server restarts.
     package func port(_ wanted: UInt16 = 0) throws -> Int {
         let socket = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-        atEnd { close(socket) }
+        onTearDown { close(socket) }
 
         var isOn: Int32 = 1
         // SAFETY: The length is that of `isOn`, which `setsockopt` only reads during the call.
@@ -100,7 +100,7 @@ package final class Sandbox: Sendable {
     }
 
     /// Registers `cleanup` to run at teardown, after the children have been killed.
-    func atEnd(_ cleanup: @escaping @Sendable () -> Void) {
+    func onTearDown(_ cleanup: @escaping @Sendable () -> Void) {
         cleanups.withLock { $0.append(cleanup) }
     }
 

@@ -21,7 +21,7 @@ package final class TCPRelay: Sendable {
             .bind(host: "127.0.0.1", port: port)
             .get()
 
-        sandbox.atEnd {
+        sandbox.onTearDown {
             listener.close(promise: nil)
             self.closeConnections()
         }
@@ -65,11 +65,11 @@ package final class TCPRelay: Sendable {
         typealias InboundIn = ByteBuffer
 
         private let relay: TCPRelay
-        private let partner: any Channel
+        private let peer: any Channel
 
-        init(relay: TCPRelay, to partner: any Channel) {
+        init(relay: TCPRelay, to peer: any Channel) {
             self.relay = relay
-            self.partner = partner
+            self.peer = peer
         }
 
         func handlerAdded(context: ChannelHandlerContext) {
@@ -79,13 +79,13 @@ package final class TCPRelay: Sendable {
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             guard !relay.isCut else { return }
-            partner.writeAndFlush(unwrapInboundIn(data), promise: nil)
+            peer.writeAndFlush(unwrapInboundIn(data), promise: nil)
         }
 
         func handlerRemoved(context: ChannelHandlerContext) {
             relay.channels.withLock { $0[ObjectIdentifier(self)] = nil }
             guard !relay.isCut else { return }
-            partner.close(promise: nil)
+            peer.close(promise: nil)
         }
     }
 }

@@ -41,7 +41,7 @@ struct RedisFaults {
             try await setMaxMemory("0")
             try await runOnMaster("EVAL", Self.freeScript, "0")
             return "has free memory again"
-        case .loseKey(let choice):
+        case .deleteKey(let choice):
             return try await deleteKey(choice)
         case .killMaster:
             killedMaster = try await master
@@ -50,7 +50,7 @@ struct RedisFaults {
         case .restartOldMaster:
             try await killedMaster?.start()
             return "the old master is started"
-        case .orderFailover:
+        case .manualFailover:
             try await eventually("Sentinel accepts the failover", every: .milliseconds(500)) {
                 try await cluster.sentinel?.sentinels[0].run("SENTINEL", "FAILOVER", SentinelSet.name) == "OK"
             }

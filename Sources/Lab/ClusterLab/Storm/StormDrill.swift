@@ -53,7 +53,7 @@ package struct StormDrill: Sendable {
             cluster,
             readsPerSecond: options.readsPerSecond,
             calls: Recorder.Calls(app: StormSchedule.classicApps[0], perSecond: options.callsPerSecond),
-            otherLoads: [pushing(to: callbacks)] + operating(changes),
+            otherLoads: [pushLoad(to: callbacks)] + operatorLoads(changes),
             samplesRoles: false
         ) { recorder in
             var schedule = StormSchedule(seed: seed, hasSentinel: hasSentinel)
@@ -69,7 +69,7 @@ package struct StormDrill: Sendable {
 
         // If the storm was aborted, the cluster was never repaired, so we cannot count anything as lost.
         guard result.recording.error == nil else { return }
-        try? await callbacks.waitForEveryEvent(within: Self.deliveryTimeout)
+        try? await callbacks.waitForAllEvents(within: Self.deliveryTimeout)
         result.lostEvents = callbacks.missingCounts
         result.repeatedEvents = callbacks.duplicateCount
         result.lostChanges = try await changes.lostChanges()
@@ -92,13 +92,13 @@ package struct StormDrill: Sendable {
     }
 
     /// Sends two pushes a second, duplicating every fourth concurrently and retrying those that time out.
-    private func pushing(to callbacks: CallbackLoad) -> Recorder.Load {
+    private func pushLoad(to callbacks: CallbackLoad) -> Recorder.Load {
         Recorder.Load(period: .milliseconds(500), maxConcurrent: 64) { number in
             try? await callbacks.pushOne(SimulatedPusher.Options { $0.overlaps = number.isMultiple(of: 4) })
         }
     }
 
-    private func operating(_ changes: ChangeLoad) -> [Recorder.Load] {
+    private func operatorLoads(_ changes: ChangeLoad) -> [Recorder.Load] {
         ChangeLoad.Operator.allCases.map { actor in
             Recorder.Load(period: .seconds(7), maxConcurrent: 1) { round in
                 await changes.operate(as: actor, round: round)

@@ -6,7 +6,7 @@ struct StormFaults {
     private let cluster: Cluster
     private let callbacks: CallbackLoad
     private var redis: RedisFaults
-    private var absentSubscribers: Set<CallbackLoad.Subscriber> = []
+    private var stoppedSubscribers: Set<CallbackLoad.Subscriber> = []
     private var wasRedisFilled = false
 
     init(cluster: Cluster, callbacks: CallbackLoad) {
@@ -39,13 +39,13 @@ struct StormFaults {
                 case .redis(let action):
                     wasRedisFilled = wasRedisFilled || action == .fill
                     note = "Redis: \(try await redis.apply(action))"
-                case .subscriberLeaves(let subscriber):
-                    await callbacks.leave([subscriber])
-                    absentSubscribers.insert(subscriber)
+                case .stopSubscriber(let subscriber):
+                    await callbacks.stopSubscribers([subscriber])
+                    stoppedSubscribers.insert(subscriber)
                     note = "subscriber \(subscriber): down"
-                case .subscriberReturns(let subscriber):
-                    try await callbacks.comeBack([subscriber])
-                    absentSubscribers.remove(subscriber)
+                case .startSubscriber(let subscriber):
+                    try await callbacks.startSubscribers([subscriber])
+                    stoppedSubscribers.remove(subscriber)
                     note = "subscriber \(subscriber): up"
                 }
                 recorder.note(Localized(verbatim: note))
@@ -61,7 +61,7 @@ struct StormFaults {
 
     /// Ends the faults that can outlast a round.
     func end(_ recorder: Recorder) async throws {
-        try await callbacks.comeBack(absentSubscribers)
+        try await callbacks.startSubscribers(stoppedSubscribers)
         recorder.note(Localized(verbatim: "all subscribers are up"))
 
         // Once a node finds Redis full, it queues no events there for ten minutes or until it restarts.

@@ -51,10 +51,10 @@ package struct StormResult: Sendable {
 
     /// The figures for a terminal, plus the violations and the fault schedule if the storm failed.
     package var text: String {
-        let verdict = hasPassed ? "ok" : "FAILED"
+        let status = hasPassed ? "ok" : "FAILED"
         let sentinel = storm.hasSentinel ? " --sentinel" : ""
-        let figures = """
-            storm --seed \(storm.seed) --duration \(storm.duration.text)\(sentinel): \(verdict)
+        let summary = """
+            storm --seed \(storm.seed) --duration \(storm.duration.text)\(sentinel): \(status)
                 reads      \(recording.reads.count), \(recording.failedReads) failed, \
             dead token for \(recording.deadTime.millisecondsText)
                 rotations  \(recording.rotations), \(recording.overlaps) overlapped
@@ -65,10 +65,10 @@ package struct StormResult: Sendable {
             at \(CallbackLoad.Subscriber.allCases.count) subscribers together
                 changes    \(changes) acknowledged, \(lostChanges.count) lost
             """
-        guard !hasPassed else { return figures }
+        guard !hasPassed else { return summary }
 
         return """
-            \(figures)
+            \(summary)
             Violations:
             \(indented(violations))
             Schedule for seed \(storm.seed), in seconds since \(start):
@@ -99,13 +99,13 @@ package struct StormResult: Sendable {
         return String(utf8: JSON.encode(document, snakeCase: true))
     }
 
-    private var callsSucceeded: Int { recording.gatewayCalls.count { $0.outcome == .done } }
+    private var callsSucceeded: Int { recording.gatewayCalls.count { $0.outcome == .succeeded } }
 
     private var lostEventCount: Int { lostEvents.values.reduce(0, +) }
 
     private var violations: [String] {
         let minutes = Int(recording.length.wholeSeconds) / 60 + 1
-        let recorded = recording.violations(neededRotations: minutes * Self.maxRotationsPerMinute)
+        let recorded = recording.violations(expectedRotations: minutes * Self.maxRotationsPerMinute)
         var violations = errors + recorded.map { $0.text(in: .english) }
 
         for (subscriber, count) in lostEvents.sorted(by: { $0.key < $1.key }) where count > 0 {

@@ -17,8 +17,8 @@ package struct StormSchedule: Sendable {
         /// Rank 0 is the leader at the start of the round, and ranks 1 and 2 are its followers.
         case node(rank: Int, NodeAction)
         case redis(RedisAction)
-        case subscriberLeaves(CallbackLoad.Subscriber)
-        case subscriberReturns(CallbackLoad.Subscriber)
+        case stopSubscriber(CallbackLoad.Subscriber)
+        case startSubscriber(CallbackLoad.Subscriber)
     }
 
     package enum NodeAction: String, Sendable {
@@ -39,10 +39,10 @@ package struct StormSchedule: Sendable {
         case fill
         case free
         /// Deletes one of the cluster's keys, which `choice` selects from those that exist at that moment.
-        case loseKey(choice: Int)
+        case deleteKey(choice: Int)
         case killMaster
         case restartOldMaster
-        case orderFailover
+        case manualFailover
     }
 
     /// The data that Redis has when it restarts after a crash.
@@ -54,7 +54,7 @@ package struct StormSchedule: Sendable {
 
     private enum RedisFault {
         case crash(Contents)
-        case flush, fill, loseKeys, killMaster, orderFailover
+        case flush, fill, deleteKeys, killMaster, manualFailover
     }
 
     /// The apps whose tokens are rotated, one in each round.
@@ -69,7 +69,7 @@ package struct StormSchedule: Sendable {
     private var roundCount = 0
     /// Redis faults are dealt like cards, so that each occurs once before any is repeated.
     private var deck: [RedisFault] = []
-    private var absentSubscribers: Set<CallbackLoad.Subscriber> = []
+    private var stoppedSubscribers: Set<CallbackLoad.Subscriber> = []
 
     package init(seed: UInt64, hasSentinel: Bool) {
         self.random = SplitMix64(seed: seed)
@@ -127,22 +127,22 @@ package struct StormSchedule: Sendable {
             return [step(.flush)]
         case .fill:
             return [step(.fill), step(.free, after: seconds(3, 8))]
-        case .loseKeys:
+        case .deleteKeys:
             return (0..<10).map { index in
-                step(.loseKey(choice: Int(random.next() >> 32)), after: .milliseconds(500) * index)
+                step(.deleteKey(choice: Int(random.next() >> 32)), after: .milliseconds(500) * index)
             }
         case .killMaster:
             return [step(.killMaster), step(.restartOldMaster, after: seconds(4, 8))]
-        case .orderFailover:
-            return [step(.orderFailover)]
+        case .manualFailover:
+            return [step(.manualFailover)]
         }
     }
 
     private mutating func nextRedisFault() -> RedisFault {
         if deck.isEmpty {
-            deck = [.crash(.intact), .crash(.empty), .crash(.snapshot), .flush, .fill, .loseKeys]
+            deck = [.crash(.intact), .crash(.empty), .crash(.snapshot), .flush, .fill, .deleteKeys]
             if hasSentinel {
-                deck += [.killMaster, .killMaster, .orderFailover]
+                deck += [.killMaster, .killMaster, .manualFailover]
             }
         }
         return deck.remove(at: pick(Array(deck.indices)))
@@ -151,12 +151,12 @@ package struct StormSchedule: Sendable {
     private mutating func subscriberSteps() -> [Step] {
         var steps: [Step] = []
         for subscriber in CallbackLoad.Subscriber.allCases {
-            let isAbsent = absentSubscribers.contains(subscriber)
-            guard chance(isAbsent ? 0.6 : 0.4) else { continue }
+            let isStopped = stoppedSubscribers.contains(subscriber)
+            guard chance(isStopped ? 0.6 : 0.4) else { continue }
 
-            let action: Action = isAbsent ? .subscriberReturns(subscriber) : .subscriberLeaves(subscriber)
+            let action: Action = isStopped ? .startSubscriber(subscriber) : .stopSubscriber(subscriber)
             steps.append(Step(offset: seconds(0, 6), action: action))
-            absentSubscribers.formSymmetricDifference([subscriber])
+            stoppedSubscribers.formSymmetricDifference([subscriber])
         }
         return steps
     }

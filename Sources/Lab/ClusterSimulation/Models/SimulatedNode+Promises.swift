@@ -16,21 +16,21 @@ extension SimulatedNode {
         guard new.spec == old.spec else { return }
 
         let hasVersions = new.credential?.isProvisional != true && old.credential?.isProvisional != true
-        let isAnotherCredential: Bool
+        let hasChanged: Bool
         if hasVersions {
             let newVersion = Record.version(holding: new.credential)
             let oldVersion = Record.version(holding: old.credential)
             world.expect(newVersion >= oldVersion, "\(name) went back to an older \(new.id)")
-            isAnotherCredential = newVersion > oldVersion
+            hasChanged = newVersion > oldVersion
         } else {
-            checkOrderOfIssue(new, after: old)
-            isAnotherCredential = new.credential != old.credential
+            checkIssueOrder(new, after: old)
+            hasChanged = new.credential != old.credential
         }
 
         if world.expects.noRotation, old.credential != nil {
-            world.expect(works(new), "\(name) stopped serving a working \(new.id)")
+            world.expect(isUsable(new), "\(name) stopped serving a working \(new.id)")
         }
-        if world.expects.trueExpiry, isAnotherCredential {
+        if world.expects.trueExpiry, hasChanged {
             checkExpiry(of: new)
         }
     }
@@ -43,7 +43,7 @@ extension SimulatedNode {
     }
 
     /// Without versions, only WeChat knows which of two credentials is older.
-    private func checkOrderOfIssue(_ new: CredentialState, after old: CredentialState) {
+    private func checkIssueOrder(_ new: CredentialState, after old: CredentialState) {
         guard let previous = old.credential, let next = new.credential, now < previous.expiresAt else { return }
         // Versions come from Redis's clock, so after it is set back an old record can outrank the leader's result.
         let mayBeMisordered = !next.isProvisional && !world.expects.trueExpiry
@@ -55,12 +55,12 @@ extension SimulatedNode {
         guard let credential = state.credential else { return }
         // Allow for clock drift, and for a ticket of unknown age being trusted for a twelfth of its nominal lifetime.
         let slack = 0.5 + world.weChat.lifetime * (state.id.isTicket ? 0.1 : 0.01)
-        let promisedExpiry = world.now + seconds(until: credential.expiresAt)
+        let advertisedExpiry = world.now + seconds(until: credential.expiresAt)
         let trueExpiry = world.weChat.expiry(of: credential.token)
-        world.expect(promisedExpiry <= trueExpiry + slack, "\(name) overstates the lifetime of \(state.id)")
+        world.expect(advertisedExpiry <= trueExpiry + slack, "\(name) overstates the lifetime of \(state.id)")
     }
 
-    private func works(_ state: CredentialState) -> Bool {
+    private func isUsable(_ state: CredentialState) -> Bool {
         guard let reading = state.reading(staleAt: .never, at: now) else { return false }
         return world.weChat.accepts(reading.credential.token, at: world.now)
     }

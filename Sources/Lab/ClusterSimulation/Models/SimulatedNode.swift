@@ -14,13 +14,13 @@ final class SimulatedNode {
     /// How long the node will freeze right after its next `begin`.
     var freezeAtNextAnnouncement: Double?
     /// Until this time, the node can reach neither Redis nor other nodes.
-    var cutOffUntil = 0.0
-    var cutFromRedisUntil = 0.0
-    var cutFromPeersUntil = 0.0
+    var isolatedUntil = 0.0
+    var redisUnreachableUntil = 0.0
+    var peersUnreachableUntil = 0.0
     /// Until this time, the node's commands run but their replies are lost.
     var dropsRepliesUntil = 0.0
     /// The error that keeps the node's calls from reaching WeChat, if any.
-    var unavailability: FetchFailure?
+    var weChatFailure: FetchFailure?
     var hasWrongSecret = false
 
     private(set) var isRunning = false
@@ -51,8 +51,8 @@ final class SimulatedNode {
     /// The process's own clock.
     var now: Instant { .seconds((world.now - startedAt) * clockRate) }
     var isLeader: Bool { isRunning && core.state.isLeader(at: now) }
-    var reachesRedis: Bool { world.now >= max(cutOffUntil, cutFromRedisUntil) }
-    var reachesPeers: Bool { world.now >= max(cutOffUntil, cutFromPeersUntil) }
+    var canReachRedis: Bool { world.now >= max(isolatedUntil, redisUnreachableUntil) }
+    var canReachPeers: Bool { world.now >= max(isolatedUntil, peersUnreachableUntil) }
     var health: NodeHealth { snapshot.health(at: now) }
 
     /// Whether the node has fully recovered: it is ready, serves WeChat's newest credentials and has no waiting
@@ -140,7 +140,7 @@ final class SimulatedNode {
     }
 
     /// Sends a caller's request, without calling `receive` if the process dies first.
-    func ask(
+    func requestRefresh(
         _ request: RefreshRequest,
         isForwarded: Bool = false,
         then receive: @escaping (RefreshResponse) -> Void = { _ in }
@@ -240,22 +240,22 @@ final class SimulatedNode {
 
     private func make(_ call: Action.Call) {
         let id = call.credentialID
-        if let unavailability, unavailability.contact == .addressRejected {
-            handle(.called(id, .rejected(Rejection(failure: unavailability, reaction: .slowly))))
+        if let weChatFailure, weChatFailure.contact == .addressRejected {
+            handle(.called(id, .rejected(Rejection(failure: weChatFailure, reaction: .slowly))))
         } else if hasWrongSecret {
             handle(.called(id, .rejected(Rejection(errcode: 40125, .stop))))
-        } else if unavailability != nil || now >= call.deadline {
+        } else if weChatFailure != nil || now >= call.deadline {
             handle(.called(id, .notSent(.timeout)))
         } else {
             let request = PendingRequest<CallOutcome>(from: self, within: seconds(until: call.deadline)) { outcome in
                 .called(id, outcome ?? .unknown(.timeout))
             }
-            world.carry(call, from: self, request)
+            world.send(call, from: self, request)
         }
     }
 
     private func make(_ probe: Action.Probe) {
-        let outcome = unavailability.map(ProbeOutcome.inconclusive) ?? world.weChat.probe(probe.token, at: world.now)
+        let outcome = weChatFailure.map(ProbeOutcome.inconclusive) ?? world.weChat.probe(probe.token, at: world.now)
         deliver(.probed(probe.credentialID, outcome), after: world.latency())
     }
 
@@ -268,15 +268,15 @@ final class SimulatedNode {
         let request = PendingRequest<RefreshResponse>(from: self, within: forward.timeout.inSeconds) { response in
             .forwarded(forward, response)
         }
-        guard reachesPeers, peer.reachesPeers else { return }
+        guard canReachPeers, peer.canReachPeers else { return }
 
         // A forwarded request is encrypted for one specific process.
         guard peer.core.state.me.incarnation == forward.node.incarnation else {
             request.complete(with: nil, after: world.latency())
             return
         }
-        peer.ask(forward.request, isForwarded: true) { [unowned world] response in
-            if !world.chance(world.loss) {
+        peer.requestRefresh(forward.request, isForwarded: true) { [unowned world] response in
+            if !world.chance(world.lossRate) {
                 request.complete(with: response, after: world.latency())
             }
         }

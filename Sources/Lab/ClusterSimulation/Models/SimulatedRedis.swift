@@ -10,9 +10,9 @@ struct SimulatedRedis {
     var replica = MemoryStore(server: 1)
     /// How long a write takes to reach the replica, or nil without Sentinel.
     var replicaLag: Double?
-    /// A former master that still serves `oldMastersClients`.
+    /// A former master that still serves `oldMasterClients`.
     var oldMaster = MemoryStore(server: 0)
-    var oldMastersClients: [NodeName] = []
+    var oldMasterClients: [NodeName] = []
 
     var downUntil = 0.0
     /// Whether Redis is in a long outage, which no other fault ends.
@@ -40,11 +40,11 @@ struct SimulatedRedis {
 extension World {
     /// Delivers a command to Redis and its reply to the node, unless either is lost.
     func send(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
-        guard node.reachesRedis, !chance(loss / 4) else { return }
+        guard node.canReachRedis, !chance(lossRate / 4) else { return }
 
         var delay = redisLatency()
         // A command can run long after its sender has timed out.
-        if chance(min(loss, 0.02)) {
+        if chance(min(lossRate, 0.02)) {
             delay += between(0, 5)
         }
         after(delay) { self.receive(command, from: node, request) }
@@ -58,7 +58,7 @@ extension World {
         guard outcome.hasChanged else { return outcome.reply }
 
         replicate()
-        for node in nodes where node.reachesRedis && !chance(loss) {
+        for node in nodes where node.canReachRedis && !chance(lossRate) {
             node.deliver(.hinted, after: latency())
         }
 
@@ -82,7 +82,7 @@ extension World {
     private func receive(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
         guard !redis.isOffline else { return }
 
-        if redis.oldMastersClients.contains(node.name) {
+        if redis.oldMasterClients.contains(node.name) {
             let time = redisTime
             var reply = redis.oldMaster.perform(command, at: time).reply
             // An old master has no replica left.
@@ -104,7 +104,7 @@ extension World {
     }
 
     private func sendBack(_ reply: StoreReply, to node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
-        guard node.reachesRedis, now >= node.dropsRepliesUntil, !chance(loss) else { return }
+        guard node.canReachRedis, now >= node.dropsRepliesUntil, !chance(lossRate) else { return }
         request.complete(with: reply, after: redisLatency())
     }
 

@@ -6,7 +6,7 @@ struct WeChatModel {
     private struct Issued {
         var expiry: Double
         /// Earlier than `expiry` if the token was replaced or revoked.
-        var worksUntil: Double
+        var validUntil: Double
     }
 
     /// The tokens of one credential that may still work, as indices into `issued`.
@@ -22,10 +22,10 @@ struct WeChatModel {
     var rejection: Rejection?
     var rejectsProbes = false
     /// Whether WeChat executes credential requests without responding.
-    var isMute = false
+    var dropsResponses = false
 
     /// The rotating calls that a node has sent and WeChat has not executed yet.
-    var callsUnderWay: [CredentialID: NodeName] = [:]
+    var callsInFlight: [CredentialID: NodeName] = [:]
     private(set) var rotations = 0
 
     /// A token's value is its index here, in decimal.
@@ -48,7 +48,7 @@ struct WeChatModel {
 
     func accepts(_ token: Token, at now: Double) -> Bool {
         guard let index = Int(token.secret) else { return false }
-        return now < issued[index].worksUntil
+        return now < issued[index].validUntil
     }
 
     func hasIssued(_ token: Token, before other: Token) -> Bool {
@@ -58,7 +58,7 @@ struct WeChatModel {
 
     mutating func revoke(_ id: CredentialID) {
         guard let newest = series[id]?.newest else { return }
-        issued[newest].worksUntil = 0
+        issued[newest].validUntil = 0
     }
 
     // MARK: API
@@ -80,7 +80,7 @@ struct WeChatModel {
         }
 
         let renewalWindow = kind == .stable ? overlap : 0
-        guard let newest = series[id]?.newest, issued[newest].worksUntil - now > renewalWindow else {
+        guard let newest = series[id]?.newest, issued[newest].validUntil - now > renewalWindow else {
             return issue(id, at: now)
         }
         let claimedLifetime = id.isTicket ? lifetime : issued[newest].expiry - now
@@ -90,14 +90,14 @@ struct WeChatModel {
     private mutating func issue(_ id: CredentialID, at now: Double) -> CallOutcome {
         let old = series[id]
         if let previous = old?.previous {
-            issued[previous].worksUntil = 0
+            issued[previous].validUntil = 0
         }
         if let newest = old?.newest {
-            issued[newest].worksUntil = min(issued[newest].worksUntil, now + overlap)
+            issued[newest].validUntil = min(issued[newest].validUntil, now + overlap)
         }
 
         let index = issued.count
-        issued.append(Issued(expiry: now + lifetime, worksUntil: now + lifetime))
+        issued.append(Issued(expiry: now + lifetime, validUntil: now + lifetime))
         series[id] = Series(newest: index, previous: old?.newest)
         return .issued(token: Token(String(index)), lifetime: .seconds(lifetime))
     }
@@ -105,25 +105,25 @@ struct WeChatModel {
 
 extension World {
     /// Delivers a node's call to WeChat, and checks the central guarantee that rotating calls never overlap.
-    func carry(_ call: Action.Call, from node: SimulatedNode, _ request: PendingRequest<CallOutcome>) {
+    func send(_ call: Action.Call, from node: SimulatedNode, _ request: PendingRequest<CallOutcome>) {
         let id = call.credentialID
         if call.kind.rotates {
-            let other = weChat.callsUnderWay.updateValue(node.name, forKey: id)
+            let other = weChat.callsInFlight.updateValue(node.name, forKey: id)
             expect(other == nil, "calls of \(node.name) and \(other ?? node.name) for \(id) overlap")
             expect(!expects.noRotation, "\(node.name) rotates \(id) needlessly")
             onRotatingCall?()
         }
 
         let assumedLimit = request.deadline - now + Schedule.lateness.inSeconds
-        let maxDelay = chance(lateCalls) ? assumedLimit : 0.2
+        let maxDelay = chance(lateCallRate) ? assumedLimit : 0.2
         after(between(0.01, maxDelay)) { [self] in
             let outcome = weChat.fetch(id, call.kind, at: now)
             if call.kind.rotates {
-                weChat.callsUnderWay[id] = nil
+                weChat.callsInFlight[id] = nil
                 expectNoSilentLoss(of: id)
             }
 
-            let isResponseLost = weChat.isMute || chance(min(3 * loss, 0.1))
+            let isResponseLost = weChat.dropsResponses || chance(min(3 * lossRate, 0.1))
             if !isResponseLost {
                 request.complete(with: outcome, after: between(0.01, 0.1))
             }

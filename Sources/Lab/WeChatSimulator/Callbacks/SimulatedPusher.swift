@@ -47,12 +47,12 @@ package final class SimulatedPusher: Sendable {
         case unusableReply
         case status(Int)
         /// No attempt got a response, or pushing is paused.
-        case silence
+        case timedOut
 
         package var isAcknowledged: Bool {
             switch self {
             case .success, .reply, .unusableReply: true
-            case .status, .silence: false
+            case .status, .timedOut: false
             }
         }
     }
@@ -95,12 +95,12 @@ package final class SimulatedPusher: Sendable {
     /// Pushes an XML or JSON message, and throws only if the URL is malformed.
     @discardableResult
     package func push(_ message: String, _ options: Options = Options()) async throws -> Outcome {
-        guard failures.withLock({ $0.pausedUntil <= .now }) else { return .silence }
+        guard failures.withLock({ $0.pausedUntil <= .now }) else { return .timedOut }
 
         let first = try request(for: message, options)
-        async let overlapping = options.overlaps ? send(try request(for: message, options), options) : .silence
+        async let overlapping = options.overlaps ? send(try request(for: message, options), options) : .timedOut
         var outcome = await send(first, options)
-        for _ in 1..<max(options.attempts, 1) where outcome == .silence {
+        for _ in 1..<max(options.attempts, 1) where outcome == .timedOut {
             outcome = await send(options.reencryptsRetries ? try request(for: message, options) : first, options)
         }
 
@@ -129,7 +129,7 @@ package final class SimulatedPusher: Sendable {
         let deadline = ContinuousClock.now + options.timeout
         guard let response = try? await Self.curl.send(request, before: deadline) else {
             try? await Task.sleep(until: deadline)
-            return .silence
+            return .timedOut
         }
         guard response.status == 200 else { return .status(response.status) }
         if ["", "success"].contains(response.text) { return .success }

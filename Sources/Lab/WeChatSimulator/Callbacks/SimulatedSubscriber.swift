@@ -76,7 +76,7 @@ package final class SimulatedSubscriber: Sendable {
 
     package var messages: [String] { deliveries.map(\.message) }
 
-    package func behave(_ behavior: @escaping Behavior) {
+    package func setBehavior(_ behavior: @escaping Behavior) {
         state.withLock { $0.behavior = behavior }
     }
 

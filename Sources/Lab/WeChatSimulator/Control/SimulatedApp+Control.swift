@@ -17,7 +17,7 @@ extension SimulatedApp {
         for entry in allowList where Network(entry) == nil {
             throw ControlError(message: "allow_list has \(entry); expected 10.0.0.1 or 10.0.0.0/24")
         }
-        allowListGuardsLogin = try parameters.flag("allow_list_guards_login") ?? allowListGuardsLogin
+        allowListAppliesToLogins = try parameters.flag("allow_list_guards_login") ?? allowListAppliesToLogins
 
         tokenLength = try parameters.number("token_length", in: 16...8192) ?? tokenLength
         classicPerDay = try parameters.number("classic_per_day") ?? classicPerDay

@@ -41,7 +41,7 @@ extension SimulatorCore {
             switch self {
             case .issued: call.result == .issued
             case .rotating: call.isRotating
-            case .needless: call.isNeedless
+            case .needless: call.isUnnecessary
             }
         }
     }
@@ -98,7 +98,7 @@ extension SimulatorCore {
             "errcode": call.errcode,
             "ending": call.ending?.rawValue,
             "fingerprint": call.credential.map(fingerprint),
-            "needless": call.isNeedless,
+            "needless": call.isUnnecessary,
         ]
     }
 
@@ -164,18 +164,18 @@ extension SimulatorCore {
         try parameters.allowOnly(["access_token", "ticket"])
         let isTicket = parameters["ticket"] != nil
         let value = try parameters.required(isTicket ? "ticket" : "access_token")
-        let standing = issuer.standing(of: value, at: now)
+        let state = issuer.state(of: value, at: now)
 
-        let verdictField = isTicket ? "usable" : "alive"
+        let resultField = isTicket ? "usable" : "alive"
         return [
-            "known": standing != nil,
-            verdictField: standing?.isAlive ?? false,
-            "remaining_ms": standing?.remaining.milliseconds ?? 0,
-            "promised_ms": standing?.promised.milliseconds ?? 0,
-            "newer": standing?.newer,
-            "revoked": standing?.isRevoked ?? false,
-            "appid": standing?.owner,
-            "type": standing?.type.name,
+            "known": state != nil,
+            resultField: state?.isAlive ?? false,
+            "remaining_ms": state?.remaining.milliseconds ?? 0,
+            "promised_ms": state?.nominalRemaining.milliseconds ?? 0,
+            "newer": state?.newer,
+            "revoked": state?.isRevoked ?? false,
+            "appid": state?.owner,
+            "type": state?.type.name,
             "fingerprint": fingerprint(value),
         ]
     }

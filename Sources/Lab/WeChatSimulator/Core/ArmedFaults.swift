@@ -18,7 +18,7 @@ struct ArmedFaults: Sendable {
     }
 
     /// Returns the oldest fault that matches a call, and disarms it if it has no uses left.
-    mutating func strike(app: String?, endpoint: SimulatedEndpoint, node: String?) -> SimulatedFault? {
+    mutating func takeMatch(app: String?, endpoint: SimulatedEndpoint, node: String?) -> SimulatedFault? {
         let index = entries.firstIndex { $0.fault.matches(app: app, endpoint: endpoint, node: node) }
         guard let index else { return nil }
 

@@ -9,7 +9,7 @@ package struct IssuedCredentialState: Sendable {
     /// How much longer WeChat will accept the credential, or zero once it is invalid.
     package let remaining: Duration
     /// The remainder of the `expires_in` that it was issued with.
-    package let promised: Duration
+    package let nominalRemaining: Duration
     /// How many newer credentials have been issued.
     package let newer: Int
     package let isRevoked: Bool
@@ -81,19 +81,19 @@ struct CredentialIssuer: Sendable {
     }
 
     /// Returns nil for a value that was never issued or has been dropped from the history.
-    func standing(of value: String, at now: Instant) -> IssuedCredentialState? {
+    func state(of value: String, at now: Instant) -> IssuedCredentialState? {
         guard let series = seriesByValue[value] else { return nil }
         let history = issued[series, default: []]
         guard let index = history.lastIndex(where: { $0.value == value }) else { return nil }
 
         let credential = history[index]
         let newer = history.count - 1 - index
-        let diedEarly = credential.isRevoked || newer > 1
+        let wasInvalidated = credential.isRevoked || newer > 1
         return IssuedCredentialState(
             owner: series.owner,
             type: series.type,
-            remaining: diedEarly ? .zero : (credential.usableUntil - now).atLeastZero,
-            promised: (credential.expiresAt - now).atLeastZero,
+            remaining: wasInvalidated ? .zero : (credential.usableUntil - now).atLeastZero,
+            nominalRemaining: (credential.expiresAt - now).atLeastZero,
             newer: newer,
             isRevoked: credential.isRevoked
         )

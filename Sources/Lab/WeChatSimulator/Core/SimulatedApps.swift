@@ -23,7 +23,7 @@ struct SimulatedApps: Sendable {
         let app = try weChatApp(withID: parameters.appid)
         guard parameters.grantType == "client_credential" else { throw .invalidGrantType }
         try checkSecret(parameters.secret, of: app)
-        guard app.admits(request.address) else { throw .addressNotListed }
+        guard app.allows(request.address) else { throw .addressNotListed }
         return app
     }
 
@@ -43,7 +43,7 @@ struct SimulatedApps: Sendable {
     func authenticateLogin(_ request: SimulatedRequest) throws(SimulatedError) -> SimulatedApp {
         let app = try weChatApp(withID: request.query["appid"])
         try checkSecret(request.query["secret"], of: app)
-        if app.allowListGuardsLogin, !app.admits(request.address) {
+        if app.allowListAppliesToLogins, !app.allows(request.address) {
             throw .addressNotListed
         }
         return app

@@ -87,7 +87,7 @@ extension SimulatorCore {
         let invalid: SimulatedError = isWeCom ? .invalidToken : .invalidCredential
 
         guard let value = call.credential, !value.isEmpty else { throw .tokenMissing }
-        guard let token = issuer.standing(of: value, at: now), !token.type.isTicket else { throw invalid }
+        guard let token = issuer.state(of: value, at: now), !token.type.isTicket else { throw invalid }
         guard let app = apps.byID[token.owner] else { throw invalid }
 
         let isForThisHost = (token.type == .wecom) == isWeCom
@@ -98,7 +98,7 @@ extension SimulatorCore {
             let isNotLatest = token.newer > 0 && !isWeCom
             throw isNotLatest ? invalid : .tokenExpired
         }
-        guard app.admits(call.address) else {
+        guard app.allows(call.address) else {
             throw isWeCom ? .addressNotTrusted : .addressNotListed
         }
         return app
@@ -160,7 +160,7 @@ extension SimulatorCore {
         }
 
         call.credential = token.value
-        call.isNeedless = call.isRotating && remainingLifetime > issuer.lifetime * 2 / 3
+        call.isUnnecessary = call.isRotating && remainingLifetime > issuer.lifetime * 2 / 3
         return ["access_token": token.value, "expires_in": token.remainingLifetime(at: now).wholeSeconds]
     }
 

@@ -39,7 +39,7 @@ struct SimulatorCore: Sendable {
             address: request.address,
             node: request.node,
             isForced: request.tokenParameters?.forceRefresh ?? false,
-            fault: faults.strike(app: app, endpoint: request.endpoint, node: request.node),
+            fault: faults.takeMatch(app: app, endpoint: request.endpoint, node: request.node),
             start: now,
             credential: request.query["access_token"]
         )
@@ -114,7 +114,7 @@ struct SimulatorCore: Sendable {
             return request.query["appid"]
         default:
             guard let token = request.query["access_token"] else { return nil }
-            return issuer.standing(of: token, at: now)?.owner
+            return issuer.state(of: token, at: now)?.owner
         }
     }
 

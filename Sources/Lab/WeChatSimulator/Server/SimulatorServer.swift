@@ -135,13 +135,13 @@ package final class SimulatorServer: Sendable {
     }
 
     /// Returns the state of a token or ticket, or nil unless it is among the app's last 32 of its type.
-    package func standing(of credential: String) -> IssuedCredentialState? {
-        core.withLock { $0.issuer.standing(of: credential, at: now) }
+    package func state(of credential: String) -> IssuedCredentialState? {
+        core.withLock { $0.issuer.state(of: credential, at: now) }
     }
 
     /// Whether WeChat accepts a token or ticket now.
     package func isAlive(_ credential: String) -> Bool {
-        standing(of: credential)?.isAlive ?? false
+        state(of: credential)?.isAlive ?? false
     }
 
     // MARK: Controlling

@@ -27,7 +27,7 @@ struct DemoBot: Sendable {
     }
 
     /// Pushes a message or an event every few seconds until the task is canceled.
-    func playUsers(of cluster: Cluster) async throws {
+    func simulateUsers(of cluster: Cluster) async throws {
         let pusher = SimulatedPusher(url: callbackURL(in: cluster), keys: accountKeys)
         while true {
             let time = Int(Date.now.timeIntervalSince1970)

@@ -54,13 +54,13 @@ struct DemoCommand: AsyncParsableCommand {
                 try writeProcessID(of: node, in: cluster.sandbox)
             }
             try await DemoHistory.record(in: cluster)
-            let players = try await traffic.setStage(in: cluster)
+            let senders = try await traffic.setUp(in: cluster)
             show(try DemoGreeting(cluster: cluster, bot: bot, lifetime: lifetime))
 
-            async let playing: Void = traffic.play(players, in: cluster)
-            async let chatting: Void = bot.playUsers(of: cluster)
+            async let sending: Void = traffic.run(senders, in: cluster)
+            async let pushing: Void = bot.simulateUsers(of: cluster)
             try await cluster.nodes.concurrentMap { try await supervise($0, in: cluster.sandbox) }
-            _ = try await (playing, chatting)
+            _ = try await (sending, pushing)
         }
     }
 
@@ -70,7 +70,7 @@ struct DemoCommand: AsyncParsableCommand {
             .classic,
             settings: name(en: "Newsletter", zh: "公众号") + ", tickets: [jsapi], \(bot.yaml)"
         )
-        newsletter.simulated.callsPerDay = [DemoProgram.templateMessage.path: DemoTraffic.quotaLeft]
+        newsletter.simulated.callsPerDay = [DemoProgram.templateMessage.path: DemoTraffic.remainingQuota]
         newsletter.simulated.unsubscribedUsers = [DemoProgram.unsubscribedUser]
 
         return [

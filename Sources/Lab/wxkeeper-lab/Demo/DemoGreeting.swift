@@ -22,13 +22,13 @@ struct DemoGreeting: Localizable {
     }
 
     func text(in language: Language) -> String {
-        let goodbye = Localized(
+        let footer = Localized(
             en: "Press Ctrl-C to stop everything. The nodes' logs follow.",
             zh: "按 Ctrl-C 全部退出。以下是各节点的日志。"
         )
         let steps = [
-            introduction, staging, prepareShell, findCulprit, findOldKey, addClient, readToken, reportToken,
-            sendMessage, writeToBot, killLeader, goodbye,
+            introduction, scenario, prepareShell, findCulprit, findOldKey, addClient, readToken, reportToken,
+            sendMessage, pushToBot, killLeader, footer,
         ]
         let paragraphs = steps.map { $0.text(in: language) }
         return "\n" + paragraphs.joined(separator: "\n\n") + "\n"
@@ -62,7 +62,7 @@ struct DemoGreeting: Localizable {
         )
     }
 
-    private var staging: Localized {
+    private var scenario: Localized {
         Localized(
             en: """
                 The red banner in the console is intentional: one program has used up a daily quota, so another fails.
@@ -141,7 +141,7 @@ struct DemoGreeting: Localizable {
         )
     }
 
-    private var writeToBot: Localized {
+    private var pushToBot: Localized {
         step(
             Localized(
                 en: "Push a user's message as WeChat would, and get the bot's reply.",

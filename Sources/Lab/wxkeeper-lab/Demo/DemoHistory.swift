@@ -14,10 +14,10 @@ struct DemoHistory {
     private static let millisecondsPerMinute = 60_000
     private static let minutes = 24 * 60
     /// The campaign sent this many messages in each of the last `campaignMinutes`, and none before that.
-    private static let campaignPace = 300
+    private static let campaignMessagesPerMinute = 300
     private static let campaignMinutes = 15
     /// The traffic in each hour of the Beijing day, as a fraction of the busiest hour.
-    private static let dailyRhythm = [
+    private static let hourlyLoad = [
         0.25, 0.12, 0.06, 0.04, 0.04, 0.07, 0.18, 0.38, 0.6, 0.78, 0.88, 0.85,
         0.92, 0.8, 0.7, 0.68, 0.72, 0.76, 0.8, 0.9, 1, 0.95, 0.72, 0.45,
     ]
@@ -39,7 +39,7 @@ struct DemoHistory {
             logsCalls: false,
             logger: logger
         )
-        DemoHistory(recorder: traffic.recorder).noteDay(endingAt: .now)
+        DemoHistory(recorder: traffic.recorder).recordDay(endingAt: .now)
 
         // When it is canceled, `run` flushes what has been recorded and returns.
         await withDiscardingTaskGroup { group in
@@ -49,7 +49,7 @@ struct DemoHistory {
         await redis.close()
     }
 
-    private func noteDay(endingAt end: Date) {
+    private func recordDay(endingAt end: Date) {
         for minutesAgo in (1...Self.minutes).reversed() {
             let start = end.unixMilliseconds - minutesAgo * Self.millisecondsPerMinute
 
@@ -60,23 +60,23 @@ struct DemoHistory {
                 }
             }
             for request in requests.sorted(by: { $0.time < $1.time }) {
-                noteRequest(of: request.program, at: Date(unixMilliseconds: request.time))
+                recordRequest(of: request.program, at: Date(unixMilliseconds: request.time))
             }
         }
     }
 
     private func requestCount(of program: DemoProgram, inMinuteFrom start: Int, minutesAgo: Int) -> Int {
         if program.client == DemoProgram.campaign.client {
-            return minutesAgo <= Self.campaignMinutes ? Self.campaignPace : 0
+            return minutesAgo <= Self.campaignMinutes ? Self.campaignMessagesPerMinute : 0
         }
         let hourInUTC = start / Self.millisecondsPerMinute / 60
         let hourInBeijing = (hourInUTC + 8) % 24
-        let meanCount = Duration.seconds(60) / program.pause * Self.dailyRhythm[hourInBeijing]
+        let meanCount = Duration.seconds(60) / program.interval * Self.hourlyLoad[hourInBeijing]
         // Rounding at random preserves the mean, even when it is below one.
         return Int(meanCount + .random(in: 0..<1))
     }
 
-    private func noteRequest(of program: DemoProgram, at time: Date) {
+    private func recordRequest(of program: DemoProgram, at time: Date) {
         let path = program.request.path
         if program.request == .token || program.request == .ticket {
             recorder.recordRead(
@@ -89,7 +89,7 @@ struct DemoHistory {
 
         var call = CallRecord(at: time, client: program.client, app: program.app, path: path)
         call.milliseconds = .random(in: 30...120)
-        if Double.random(in: 0..<1) < program.unsubscribedShare {
+        if Double.random(in: 0..<1) < program.unsubscribedRatio {
             let seconds = String(time.unixMilliseconds / 1000, radix: 16)
             call.errcode = 43004
             call.rid = "\(seconds)-\(Crypto.randomBytes(4).hex)-\(Crypto.randomBytes(4).hex)"

@@ -31,9 +31,9 @@ struct DemoProgram: Sendable {
     let app: String
     let request: Request
     /// The mean time between requests at the busiest time of day.
-    let pause: Duration
+    let interval: Duration
     /// The fraction of its messages that go to an unsubscribed user, from 0 to 1.
-    var unsubscribedShare = 0.0
+    var unsubscribedRatio = 0.0
 }
 
 // MARK: The programs
@@ -52,8 +52,8 @@ extension DemoProgram {
         address: "10.0.2.35",
         app: newsletterApp,
         request: templateMessage,
-        pause: .seconds(6),
-        unsubscribedShare: 0.04
+        interval: .seconds(6),
+        unsubscribedRatio: 0.04
     )
 
     /// The client that is added at run time, and then gets a new key.
@@ -62,16 +62,16 @@ extension DemoProgram {
         address: "10.0.3.21",
         app: newsletterApp,
         request: .token,
-        pause: .seconds(12)
+        interval: .seconds(12)
     )
 
     /// A second machine of the same client, which never received the new key.
-    static let forgottenCRM = DemoProgram(
+    static let crmWithOldKey = DemoProgram(
         client: crm.client,
         address: "10.0.3.22",
         app: newsletterApp,
         request: .token,
-        pause: .seconds(12)
+        interval: .seconds(12)
     )
 
     /// The programs whose clients are defined in the nodes' configuration files, with one client each.
@@ -82,34 +82,40 @@ extension DemoProgram {
             address: "10.0.2.21",
             app: newsletterApp,
             request: templateMessage,
-            pause: .seconds(15),
-            unsubscribedShare: 0.03
+            interval: .seconds(15),
+            unsubscribedRatio: 0.03
         ),
         DemoProgram(
             client: "support-desk",
             address: "10.0.2.40",
             app: newsletterApp,
             request: .message(path: "/cgi-bin/message/custom/send"),
-            pause: .seconds(7),
-            unsubscribedShare: 0.15
+            interval: .seconds(7),
+            unsubscribedRatio: 0.15
         ),
-        DemoProgram(client: "website", address: "10.0.4.10", app: newsletterApp, request: .ticket, pause: .seconds(6)),
-        DemoProgram(client: "shop-api", address: "10.0.1.11", app: shopApp, request: .login, pause: .seconds(5)),
+        DemoProgram(
+            client: "website",
+            address: "10.0.4.10",
+            app: newsletterApp,
+            request: .ticket,
+            interval: .seconds(6)
+        ),
+        DemoProgram(client: "shop-api", address: "10.0.1.11", app: shopApp, request: .login, interval: .seconds(5)),
         DemoProgram(
             client: "shipping",
             address: "10.0.1.30",
             app: shopApp,
             request: .message(path: "/cgi-bin/message/subscribe/send"),
-            pause: .seconds(12)
+            interval: .seconds(12)
         ),
         DemoProgram(
             client: "on-call-bot",
             address: "10.0.9.5",
             app: officeApp,
             request: .message(path: "/cgi-bin/message/send"),
-            pause: .seconds(30)
+            interval: .seconds(30)
         ),
     ]
 
-    static let all = fromFile + [crm, forgottenCRM]
+    static let all = fromFile + [crm, crmWithOldKey]
 }

@@ -6,70 +6,70 @@ import WeChatSimulator
 /// Sends real requests on behalf of the demo's programs, about one per second in total.
 struct DemoTraffic: Sendable {
     /// A program with its client's key.
-    struct Player: Sendable {
+    struct Sender: Sendable {
         let program: DemoProgram
         let key: String
     }
 
     /// The campaign's remaining quota when the demo starts (its earlier calls are in `DemoHistory`).
-    static let quotaLeft = 5
+    static let remainingQuota = 5
 
     /// The players whose clients must be in the nodes' configuration files.
-    let playersFromFile = DemoProgram.fromFile.map { Player(program: $0, key: Crypto.randomBytes(20).hex) }
+    let sendersFromFile = DemoProgram.fromFile.map { Sender(program: $0, key: Crypto.randomBytes(20).hex) }
 
     /// The entries for those players in `clients:`.
     var clientsYAML: [String] {
-        playersFromFile.map { player in
-            let program = player.program
+        sendersFromFile.map { sender in
+            let program = sender.program
             let permissions = "apps: [\(program.app)], can: [\(program.request.permission)]"
-            return "{ id: \(program.client), key: { value: \"\(player.key)\" }, \(permissions) }"
+            return "{ id: \(program.client), key: { value: \"\(sender.key)\" }, \(permissions) }"
         }
     }
 
     /// Adds a client and rotates its key, lets the campaign use up its quota, and returns all players.
-    func setStage(in cluster: Cluster) async throws -> [Player] {
+    func setUp(in cluster: Cluster) async throws -> [Sender] {
         let crm = DemoProgram.crm
         let path = "/admin/clients/\(crm.client)"
         let settings = #"{"apps":["\#(crm.app)"],"can":["\#(crm.request.permission)"]}"#
         let oldKey = try await newKey("PUT", path, json: settings, in: cluster)
         let currentKey = try await newKey("POST", path + "/rotate", json: #"{"grace":"24h"}"#, in: cluster)
-        let players =
-            playersFromFile + [Player(program: crm, key: currentKey), Player(program: .forgottenCRM, key: oldKey)]
+        let senders =
+            sendersFromFile + [Sender(program: crm, key: currentKey), Sender(program: .crmWithOldKey, key: oldKey)]
 
-        for player in players where player.program.client == DemoProgram.campaign.client {
-            for _ in 1...Self.quotaLeft {
-                await sendRequest(of: player, to: cluster)
+        for sender in senders where sender.program.client == DemoProgram.campaign.client {
+            for _ in 1...Self.remainingQuota {
+                await sendRequest(of: sender, to: cluster)
             }
         }
         // On a busy machine a request can fail or go unrecorded, so keep retrying.
         try await eventually("the console shows what the greeting describes", every: .seconds(1)) {
-            for player in players {
-                await sendRequest(of: player, to: cluster)
+            for sender in senders {
+                await sendRequest(of: sender, to: cluster)
             }
-            return try await isStageShown(in: cluster)
+            return try await isScenarioVisible(in: cluster)
         }
-        return players
+        return senders
     }
 
     /// Keeps the players sending requests until the task is canceled.
-    func play(_ players: [Player], in cluster: Cluster) async throws {
-        try await players.concurrentMap { player in
+    func run(_ senders: [Sender], in cluster: Cluster) async throws {
+        try await senders.concurrentMap { sender in
             while true {
-                try await Task.sleep(for: player.program.pause * Double.random(in: 0.5...1.5))
-                await sendRequest(of: player, to: cluster)
+                try await Task.sleep(for: sender.program.interval * Double.random(in: 0.5...1.5))
+                await sendRequest(of: sender, to: cluster)
             }
         }
     }
 
     /// Nodes record calls in batches, so what the greeting describes takes a second or two to appear.
-    private func isStageShown(in cluster: Cluster) async throws -> Bool {
-        let signs = [
+    private func isScenarioVisible(in cluster: Cluster) async throws -> Bool {
+        let expectations = [
             "/status": "quota-exceeded",
             "/calls?client=orders&errcode=45009": "orders",
-            "/admin/clients/\(DemoProgram.crm.client)": DemoProgram.forgottenCRM.address,
+            "/admin/clients/\(DemoProgram.crm.client)": DemoProgram.crmWithOldKey.address,
         ]
-        for (target, sign) in signs {
-            guard try await cluster.front.get(target).text.contains(sign) else { return false }
+        for (target, expectedText) in expectations {
+            guard try await cluster.front.get(target).text.contains(expectedText) else { return false }
         }
         return true
     }
@@ -86,9 +86,9 @@ struct DemoTraffic: Sendable {
     ///
     /// The request goes straight to a node, as if through a local balancer. The demo's balancer would replace the
     /// fictional address with the real one.
-    private func sendRequest(of player: Player, to cluster: Cluster) async {
+    private func sendRequest(of sender: Sender, to cluster: Cluster) async {
         guard let node = cluster.nodes.filter(\.isRunning).randomElement() else { return }
-        let program = player.program
+        let program = sender.program
 
         var method = "GET"
         var body = ""
@@ -100,15 +100,15 @@ struct DemoTraffic: Sendable {
             query += "&type=jsapi"
         case .login:
             let code = cluster.wechat.issueCode(for: program.app)
-            query += "&secret=\(player.key)&grant_type=authorization_code&js_code=\(code)"
+            query += "&secret=\(sender.key)&grant_type=authorization_code&js_code=\(code)"
         case .message:
-            let hasLeft = Double.random(in: 0..<1) < program.unsubscribedShare
+            let isUnsubscribed = Double.random(in: 0..<1) < program.unsubscribedRatio
             method = "POST"
-            body = #"{"touser":"\#(hasLeft ? DemoProgram.unsubscribedUser : "OPENID")"}"#
+            body = #"{"touser":"\#(isUnsubscribed ? DemoProgram.unsubscribedUser : "OPENID")"}"#
             query = "from_appid=\(program.app)"
         }
 
-        _ = try? await node.http.using(key: player.key).send(
+        _ = try? await node.http.using(key: sender.key).send(
             method,
             "\(program.request.path)?\(query)",
             json: body,

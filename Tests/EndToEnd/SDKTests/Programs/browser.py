@@ -71,7 +71,7 @@ class Operator:
     language: str
     has_mouse: bool
 
-    def word(self, english, chinese):
+    def localized(self, english, chinese):
         return english if self.language == "en" else chinese
 
     def tab_to(self, target):
@@ -83,7 +83,7 @@ class Operator:
             self.page.keyboard.press("Tab" if position & DOCUMENT_POSITION_FOLLOWING else "Shift+Tab")
         raise AssertionError(f"the keyboard cannot reach {target}")
 
-    def use(self, target, key="Enter"):
+    def activate(self, target, key="Enter"):
         if self.has_mouse:
             target.click()
         else:
@@ -91,24 +91,25 @@ class Operator:
             self.page.keyboard.press(key)
 
     def press(self, english, chinese):
-        self.use(self.page.locator("#page").get_by_role("button", name=self.word(english, chinese), exact=True))
+        name = self.localized(english, chinese)
+        self.activate(self.page.locator("#page").get_by_role("button", name=name, exact=True))
 
     def fill(self, selector, text):
-        self.use(self.page.locator(selector), "End")
+        self.activate(self.page.locator(selector), "End")
         self.page.keyboard.press("Control+A")
         self.page.keyboard.insert_text(text)
 
-    def tick(self, value):
-        self.use(self.page.locator(f"dialog [value='{value}']"), "Space")
+    def toggle(self, value):
+        self.activate(self.page.locator(f"dialog [value='{value}']"), "Space")
 
     def open(self, view):
-        self.use(self.page.locator(f"nav a[href='#/{view}']"))
+        self.activate(self.page.locator(f"nav a[href='#/{view}']"))
 
     def submit(self):
-        self.use(self.page.locator("dialog [type=submit]"))
+        self.activate(self.page.locator("dialog [type=submit]"))
 
     def close_dialog(self):
-        self.use(self.page.locator("dialog .actions [type=button]"))
+        self.activate(self.page.locator("dialog .actions [type=button]"))
 
     def confirm(self):
         self.submit()
@@ -119,7 +120,7 @@ class Operator:
         self.fill("#key", key)
         self.page.keyboard.press("Enter")
 
-    def sees(self, selector, text):
+    def expect_text(self, selector, text):
         expect(self.page.locator(selector).first).to_contain_text(text)
 
     def check_no_overflow(self):
@@ -190,39 +191,39 @@ def logs_in_and_arrives_at_the_linked_view(operator):
 
 
 def finds_the_client_that_used_up_the_quota(operator):
-    operator.use(operator.page.get_by_role("link", name=operator.word("Usage by client", "查看各客户端用量")))
-    used_up = operator.word("Quota used up", "额度已用完")
-    operator.sees("#usage tbody tr", re.compile(f"{SEND_PATH}.*{used_up}.*campaign.*90%"))
+    operator.activate(operator.page.get_by_role("link", name=operator.localized("Usage by client", "查看各客户端用量")))
+    used_up = operator.localized("Quota used up", "额度已用完")
+    operator.expect_text("#usage tbody tr", re.compile(f"{SEND_PATH}.*{used_up}.*campaign.*90%"))
 
 
-def finds_why_a_call_failed(operator, rid):
+def finds_out_why_a_call_failed(operator, rid):
     page = operator.page
     operator.open("calls")
     operator.fill("[name=search]", f"reach max api daily quota limit rid: {rid}")
     expect(page.locator("#calls tbody tr")).to_have_text([re.compile(f"45009.*{rid}.*shop")])
-    operator.sees("#explanations", operator.word("quota", "额度"))
+    operator.expect_text("#explanations", operator.localized("quota", "额度"))
 
     page.go_back()
     expect(page.locator("[name=search]")).to_have_value("")
-    operator.sees("#calls tbody", "campaign")
+    operator.expect_text("#calls tbody", "campaign")
     page.go_forward()
     expect(page.locator("#calls tbody tr")).to_have_count(1)
 
 
 def finds_who_still_uses_the_old_key(operator):
     operator.open("clients")
-    operator.sees("#old-keys", re.compile("shop.*10.0.0.35"))
+    operator.expect_text("#old-keys", re.compile("shop.*10.0.0.35"))
     expect(operator.page.locator("#old-keys")).not_to_contain_text("10.0.0.21")
-    operator.use(operator.page.locator("#old-keys a"))
-    operator.sees("#keys", re.compile("10.0.0.21.*10.0.0.35.*" + operator.word("Not migrated", "尚未更换")))
+    operator.activate(operator.page.locator("#old-keys a"))
+    operator.expect_text("#keys", re.compile("10.0.0.21.*10.0.0.35.*" + operator.localized("Not migrated", "尚未更换")))
 
 
 def take_new_key(operator):
     """Copies the key, runs the first example, and closes the dialog."""
     page = operator.page
     key = page.text_content("#new-key")
-    operator.use(page.locator("#new-key + button"))
-    operator.sees("#new-key + button", operator.word("Copied", "已复制"))
+    operator.activate(page.locator("#new-key + button"))
+    operator.expect_text("#new-key + button", operator.localized("Copied", "已复制"))
     operator.check_no_overflow()
     example = page.text_content("#snippet").replace("console.test", "127.0.0.1")
     assert b"access_token" in subprocess.run(example, shell=True, capture_output=True).stdout
@@ -230,7 +231,7 @@ def take_new_key(operator):
     operator.close_dialog()
     expect(page.locator("dialog")).to_be_empty()
     operator.open("calls")
-    operator.use(page.locator("[name=client]"), "End")
+    operator.activate(page.locator("[name=client]"), "End")
     page.keyboard.press("Control+V")
     expect(page.locator("[name=client]")).to_have_value(key)
     return key
@@ -242,8 +243,8 @@ def adds_edits_rotates_and_revokes_a_client(operator):
     operator.open("clients")
     operator.press("Add client", "添加客户端")
     operator.fill("#field-id", name)
-    operator.tick("wxshop")
-    operator.use(page.locator("dialog summary"))
+    operator.toggle("wxshop")
+    operator.activate(page.locator("dialog summary"))
     operator.fill("#field-from", "nowhere")
     operator.fill("[name='limits.reads']", "fast")
     operator.submit()
@@ -256,9 +257,9 @@ def adds_edits_rotates_and_revokes_a_client(operator):
 
     page.goto(f"{operator.url}#/clients/{name}")
     operator.press("Edit", "编辑")
-    operator.tick("login")
+    operator.toggle("login")
     operator.confirm()
-    operator.sees("#settings", re.compile("login.*127.0.0.1.*50/s"))
+    operator.expect_text("#settings", re.compile("login.*127.0.0.1.*50/s"))
 
     operator.press("Rotate key", "更换密钥")
     operator.submit()
@@ -279,17 +280,17 @@ def adds_an_app_changes_its_secret_and_removes_it(operator):
     operator.fill("#field-appid", appid)
     operator.fill("#field-secret", "0" * 32)
     operator.submit()
-    operator.sees("[data-name=secret] .field-errors", "40125")
+    operator.expect_text("[data-name=secret] .field-errors", "40125")
     operator.check_no_overflow()
     operator.fill("#field-secret", "1" * 32)
     operator.confirm()
-    operator.sees("#tokens", operator.word("Healthy", "正常"))
+    operator.expect_text("#tokens", operator.localized("Healthy", "正常"))
 
     simulate("apps", appid=appid, secret="2" * 32)
     operator.press("Change secret", "更换 AppSecret")
     operator.fill("#field-secret", "2" * 32)
     operator.confirm()
-    operator.sees("#history", operator.word("changed the secret", "AppSecret"))
+    operator.expect_text("#history", operator.localized("changed the secret", "AppSecret"))
 
     subscribes_and_discards_the_backlog(operator, appid)
     operator.press("Remove", "删除")
@@ -303,7 +304,7 @@ def subscribes_and_discards_the_backlog(operator, appid):
     operator.fill("#field-token", keys["CALLBACK_TOKEN"])
     operator.page.check("[name=mode][value=plain]")
     operator.confirm()
-    operator.sees("#callback", operator.word("Plain", "明文模式"))
+    operator.expect_text("#callback", operator.localized("Plain", "明文模式"))
 
     operator.press("Set keys", "设置密钥")
     operator.page.check("[name=mode][value=safe]")
@@ -314,7 +315,7 @@ def subscribes_and_discards_the_backlog(operator, appid):
     operator.fill("#field-id", "crm")
     operator.fill("#field-url", "http://169.254.169.254/")
     operator.submit()
-    operator.sees("[data-name=url] .field-errors", "subscriber-networks")
+    operator.expect_text("[data-name=url] .field-errors", "subscriber-networks")
     operator.check_no_overflow()
     operator.fill("#field-url", "http://127.0.0.1:1/wechat")
     operator.confirm()
@@ -322,8 +323,8 @@ def subscribes_and_discards_the_backlog(operator, appid):
     push = [os.environ["LAB"], "push", f"{NODES[-1]}/callback/{appid}", "confidential"]
     subprocess.run(push, env={**os.environ, **keys}, check=True)
     operator.open("callbacks")
-    operator.sees("#subscribers", operator.word("Cannot connect", "无法连接订阅方"))
-    operator.sees("#events", "text")
+    operator.expect_text("#subscribers", operator.localized("Cannot connect", "无法连接订阅方"))
+    operator.expect_text("#events", "text")
     assert "confidential" not in operator.page.content()
     operator.check_no_overflow()
     operator.press("Retry now", "立即重试")
@@ -332,15 +333,15 @@ def subscribes_and_discards_the_backlog(operator, appid):
     operator.confirm()
     expect(operator.page.locator("#subscribers .badge.healthy")).to_be_visible()
 
-    operator.use(operator.page.locator(f"#subscribers a[href='#/apps/{appid}']"))
+    operator.activate(operator.page.locator(f"#subscribers a[href='#/apps/{appid}']"))
     operator.press("Unsubscribe", "取消订阅")
     operator.confirm()
     expect(operator.page.locator("#callback tbody tr")).to_have_count(0)
 
 
-def sees_every_view_fit_at_every_width(operator):
+def checks_every_view_at_every_width(operator):
     page = operator.page
-    own_size = page.viewport_size
+    original_size = page.viewport_size
     for view in ("overview", "apps", "apps/wxshop", "clients", "clients/shop", "calls", "callbacks", "nodes"):
         page.goto(f"{operator.url}#/{view}")
         page.wait_for_selector(f"nav [aria-current][href='#/{view.split('/')[0]}']")
@@ -350,7 +351,7 @@ def sees_every_view_fit_at_every_width(operator):
             operator.check_no_overflow()
         if operator.language == "zh":
             assert not re.search("[a-z]+ [a-z]+ [a-z]+", page.inner_text("#page").replace("systemctl ", "")), view
-    page.set_viewport_size(own_size)
+    page.set_viewport_size(original_size)
 
 
 def paginates_and_searches_without_losing_focus(operator):
@@ -379,37 +380,37 @@ def sees_a_failing_token_and_retries(operator):
             break
         page.wait_for_timeout(1000)
     operator.close_dialog()
-    operator.sees("#problems article", re.compile("AppSecret.*wx10.*What to do"))
-    operator.use(page.locator("#language"))
-    operator.sees("#problems article", re.compile("AppSecret.*wx10.*处理方法"))
-    operator.use(page.locator("#language"))
+    operator.expect_text("#problems article", re.compile("AppSecret.*wx10.*What to do"))
+    operator.activate(page.locator("#language"))
+    operator.expect_text("#problems article", re.compile("AppSecret.*wx10.*处理方法"))
+    operator.activate(page.locator("#language"))
 
     requests.delete(f"{SIMULATOR}/simulator/fault").raise_for_status()
-    operator.use(page.locator("#problems article button"))
+    operator.activate(page.locator("#problems article button"))
     operator.confirm()
     expect(page.locator("#problems article")).to_have_class("healthy")
-    operator.sees("#history", "40125")
+    operator.expect_text("#history", "40125")
 
 
 def reconnects_and_changes_the_leader(operator):
     page = operator.page
     operator.open("nodes")
     page.context.set_offline(True)
-    operator.sees("#problems", "Cannot connect")
+    operator.expect_text("#problems", "Cannot connect")
     expect(page.locator(".view button")).to_have_count(0)
     page.context.set_offline(False)
     operator.press("Step down", "切换 leader")
     operator.confirm()
-    operator.sees("#terms", "requested a step-down")
+    operator.expect_text("#terms", "requested a step-down")
 
 
 def must_confirm_revoking_the_last_admin(operator):
     operator.page.goto(f"{operator.url}#/clients/admin")
-    operator.sees("#settings", "configuration file")
+    operator.expect_text("#settings", "configuration file")
     expect(operator.page.get_by_role("button", name="Rotate key")).to_have_count(0)
     operator.press("Revoke", "吊销")
     operator.submit()
-    operator.sees("dialog .form-error button", "Continue anyway")
+    operator.expect_text("dialog .form-error button", "Continue anyway")
     operator.close_dialog()
 
 
@@ -424,7 +425,7 @@ def sees_that_the_scripts_cannot_be_loaded(operator):
 def sees_that_the_balancer_blocks_a_path(operator):
     Balancer.blocked = "/admin"
     operator.open("clients")
-    operator.sees("#clients", "拦截了 /admin")
+    operator.expect_text("#clients", "拦截了 /admin")
     Balancer.blocked = "/nothing"
 
 
@@ -435,7 +436,7 @@ def logs_out_and_in_as_an_observer(operator):
     page.wait_for_selector("#key")
     page.reload()
     operator.log_in(OBSERVER_KEY)
-    operator.sees(".view", operator.word("the admin permission", "admin 权限"))
+    operator.expect_text(".view", operator.localized("the admin permission", "admin 权限"))
     expect(page.locator(".view-header button")).to_have_count(0)
 
 
@@ -443,7 +444,7 @@ def returns_to_the_view_after_the_session_expires(operator):
     page = operator.page
     page.goto(f"{operator.url}#/calls?errcode=45009")
     page.context.clear_cookies()
-    operator.sees("#login-notes", operator.word("session has expired", "登录已失效"))
+    operator.expect_text("#login-notes", operator.localized("session has expired", "登录已失效"))
     operator.log_in(ADMIN_KEY)
     expect(page.locator("[name=errcode]")).to_have_value("45009")
 
@@ -452,10 +453,10 @@ def sees_what_is_unavailable_without_redis(operator):
     with socket.create_connection(("127.0.0.1", REDIS_PORT)) as redis:
         redis.sendall(b"SHUTDOWN NOSAVE\r\n")
         redis.recv(100)
-    operator.sees("#problems", "Redis")
+    operator.expect_text("#problems", "Redis")
     operator.open("clients")
-    operator.sees(".view .notice", "暂时无法读取")
-    operator.sees("#clients", "shop")
+    operator.expect_text(".view .notice", "暂时无法读取")
+    operator.expect_text("#clients", "shop")
     expect(operator.page.locator(".view-header button")).to_have_count(0)
 
 
@@ -485,12 +486,12 @@ def main(browser):
 
 def perform_common_tasks(operator, rid):
     finds_the_client_that_used_up_the_quota(operator)
-    finds_why_a_call_failed(operator, rid)
+    finds_out_why_a_call_failed(operator, rid)
     finds_who_still_uses_the_old_key(operator)
     paginates_and_searches_without_losing_focus(operator)
     adds_edits_rotates_and_revokes_a_client(operator)
     adds_an_app_changes_its_secret_and_removes_it(operator)
-    sees_every_view_fit_at_every_width(operator)
+    checks_every_view_at_every_width(operator)
     logs_out_and_in_as_an_observer(operator)
 
 
