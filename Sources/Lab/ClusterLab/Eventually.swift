@@ -1,6 +1,7 @@
-/// Polls until `condition` holds, and throws a ``LabError`` that quotes `expectation` if it does not within `timeout`.
+/// Polls until `condition` is true.
 ///
-/// The default timeout is generous, so that it is reached only by a real failure and not on a busy machine.
+/// On timeout, throws a ``LabError`` that includes `expectation`. The default timeout is generous, to avoid spurious
+/// failures on a busy machine.
 package func eventually(
     _ expectation: @autoclosure () -> String,
     within timeout: Duration = .seconds(60),

@@ -13,7 +13,7 @@ extension CredentialSpec {
         CredentialSpec(id: CredentialID(AppID(app)), tokenType: type)
     }
 
-    /// Returns the spec for a ticket of the same app.
+    /// Returns a ticket spec for the same app.
     func withTicket(_ type: TicketType) -> CredentialSpec {
         CredentialSpec(id: CredentialID(id.app, ticket: type), tokenType: .ticket(type))
     }

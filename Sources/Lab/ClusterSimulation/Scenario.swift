@@ -1,13 +1,13 @@
 import KeeperCore
 
-/// The settings, credentials and faults of one world, as drawn from its seed.
+/// A world's settings, credentials and faults, generated from its seed.
 struct Scenario {
     private struct Lifetimes {
         var lifetime: Double
         var overlap: Int
     }
 
-    /// Short lifetimes put many renewals into a storm.
+    /// Most lifetimes are short, so that tokens are renewed often during a storm.
     ///
     /// With the last entry, no token is due for renewal during the run.
     private static let lifetimes = [
@@ -30,15 +30,17 @@ struct Scenario {
     /// One for each node.
     let schedules: [Schedule]
     let credentials: [CredentialSpec]
-    /// The faults to pick from, where duplicates make a fault more likely.
+    /// The faults to pick from.
+    ///
+    /// Listing a fault more than once makes it more likely.
     let faults: [WorldFault]
-    /// Whether none of the faults justifies a rotation, so that any rotation is a violation.
+    /// Whether any rotation counts as a violation, because no fault in this scenario requires one.
     let isQuiet: Bool
 
     init(_ kind: Trial.Kind, without omittedRule: Rule?, random: inout SplitMix64) {
-        // Two guarantees hold only if either the nodes or Redis keep their state: no needless rotations, and safety
-        // with unequal settings. So some worlds have no restarts, and others have no data loss (which every failover
-        // causes).
+        // Two guarantees (no unnecessary rotations, and safety with mixed settings) hold only if the nodes or Redis
+        // keep their state. To test them, some worlds omit restarts and others omit data loss. Failovers always lose
+        // data.
         let avoidableDataLoss = kind == .replicas ? [] : WorldFault.dataLoss
         let omittedFaults = random.pick([[], [], WorldFault.restarts, avoidableDataLoss])
         let retainsState = !omittedFaults.isEmpty

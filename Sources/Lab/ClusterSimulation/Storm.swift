@@ -17,7 +17,9 @@ final class Storm {
         self.trace = trace
     }
 
-    /// Runs the storm and returns the number of faults injected, some of which may still be active.
+    /// Runs the storm and returns the number of faults injected.
+    ///
+    /// Some faults may still be active when this returns.
     func run() -> Int {
         if kind == .outage {
             scheduleOutages()
@@ -49,7 +51,7 @@ final class Storm {
         }
     }
 
-    /// The worst moment for a fault is during a call.
+    /// Schedules extra faults while a call is in flight, when they do the most damage.
     private func scheduleFaultsDuringCall() {
         while world.chance(0.5) {
             world.after(world.between(0, 0.3), injectFault)

@@ -1,7 +1,7 @@
 import Basics
 package import KeeperCore
 
-/// Generates a world from a seed, subjects it to faults and callers, and then expects it to recover.
+/// Generates a world from a seed, injects faults and requests, and checks that it recovers.
 ///
 /// Throughout the run, the world checks these invariants:
 /// - Rotating calls never overlap, and are never made without Redis.
@@ -10,11 +10,11 @@ package import KeeperCore
 /// - Every caller gets exactly one response, on time.
 package struct Trial: Sendable {
     package enum Kind: String, CaseIterable, Sendable {
-        /// A fault every three seconds, and 1 % of replies are lost.
+        /// One fault every three seconds, with 1% reply loss.
         case ordinary
-        /// Like `ordinary`, but with Sentinel and frequent periods with two masters.
+        /// Like `ordinary`, but with Sentinel and frequent split-brain periods.
         case replicas
-        /// A fault every 0.7 s, and 25 % of replies are lost.
+        /// One fault every 0.7 seconds, with 25% reply loss.
         case harsh
         /// Like `ordinary`, but with long Redis outages, during which stable and WeCom tokens must still recover.
         case outage
@@ -26,19 +26,23 @@ package struct Trial: Sendable {
         package var rotations: Int
     }
 
-    /// Long enough for any fault to end, a lost token to expire, and the watch to notice.
+    /// Long enough for any fault to end, a lost token to expire, and the periodic check to detect it.
     private static let recoveryLimit = 90.0
 
     private let kind: Kind
     private let omittedRule: Rule?
 
-    /// Creates a trial, optionally with one protocol rule disabled, which must then make some worlds fail.
+    /// Creates a trial, optionally with one protocol rule disabled.
+    ///
+    /// Disabling a rule should make some worlds fail.
     package init(_ kind: Kind, without rule: Rule? = nil) {
         self.kind = kind
         omittedRule = rule
     }
 
-    /// Runs one world, passing a line for every fault and action to `trace`, which makes the run much slower.
+    /// Runs one world.
+    ///
+    /// If `trace` is set, it receives a line for every fault and action. Tracing slows the run considerably.
     package func run(seed: UInt64, trace: ((String) -> Void)? = nil) -> Outcome {
         var random = SplitMix64(seed: seed)
         let scenario = Scenario(kind, without: omittedRule, random: &random)
@@ -71,9 +75,9 @@ package struct Trial: Sendable {
         return Outcome(violation: world.violation, faults: faults, rotations: world.weChat.rotations)
     }
 
-    /// Most storms begin while the cluster is still starting.
+    /// Runs the world briefly before the storm.
     ///
-    /// A quiet one waits until every token is in place.
+    /// Most storms begin while the cluster is still starting. If `isQuiet` is true, this waits for it to settle first.
     private func warmUp(_ world: World, isQuiet: Bool) {
         world.run(for: world.between(2, 7))
         guard isQuiet else { return }

@@ -3,8 +3,8 @@ import KeeperCore
 
 /// A few nodes running the production core, with Redis, WeChat and a network, all in simulated time.
 ///
-/// The seed determines everything, so changing the order in which random numbers are drawn changes what a seed means.
-/// Times are in seconds of true time, which no node can read.
+/// A run is fully determined by its seed, so reordering random draws invalidates recorded seeds. Times are in seconds
+/// on the simulation's global clock ("true time"), which nodes cannot read.
 package final class World {
     /// A violated guarantee.
     package struct Violation: Equatable, Sendable {
@@ -14,7 +14,7 @@ package final class World {
 
     /// Guarantees that hold only in the absence of certain faults.
     struct Expectations {
-        /// A classic record that lacks WeChat's newest token is marked.
+        /// If a classic record lacks WeChat's newest token, it is marked as possibly outdated.
         var marksOnLostTokens = true
         /// No node overstates a credential's lifetime.
         var trueExpiry = true
@@ -28,7 +28,9 @@ package final class World {
     }
 
     private(set) var now = 0.0
-    /// The first violation, at which the world stops.
+    /// The first violation.
+    ///
+    /// The simulation stops as soon as this is set.
     private(set) var violation: Violation?
     var expects = Expectations()
 
@@ -41,15 +43,17 @@ package final class World {
     /// The fraction of calls that WeChat executes late, up to the limit that the protocol assumes.
     var lateCallRate = 0.0
 
-    /// Receives every action of every node.
+    /// Called for every action that a node performs.
     var observer: ((SimulatedNode, Action) -> Void)?
     /// Called whenever a node sends a rotating call.
     var onRotatingCall: (() -> Void)?
 
-    /// The scheduled events, with the next one last.
+    /// The scheduled events, in reverse chronological order.
     private var eventQueue: [ScheduledEvent] = []
 
-    /// Starts one node per schedule (at most five), where `lifetime` is the lifetime of WeChat's tokens.
+    /// Starts one node per schedule, up to five.
+    ///
+    /// `lifetime` is the token lifetime in seconds.
     init(seed: UInt64, credentials: [CredentialSpec], schedules: [Schedule], lifetime: Double) {
         random = SplitMix64(seed: seed)
         weChat = WeChatModel(lifetime: lifetime, overlap: schedules[0].overlap.inSeconds)
@@ -79,7 +83,9 @@ package final class World {
 
     // MARK: Time
 
-    /// Schedules an event, which runs after any events already scheduled for the same time.
+    /// Schedules an event.
+    ///
+    /// Events scheduled for the same time run in FIFO order.
     func after(_ delay: Double, _ action: @escaping () -> Void) {
         let time = now + max(delay, 0)
         let nextLater = eventQueue.lastIndex { $0.time > time }
@@ -97,8 +103,7 @@ package final class World {
         now = end
     }
 
-    /// Runs until there is one leader, and every node is ready and serves WeChat's newest credentials with none in
-    /// doubt.
+    /// Runs until there is exactly one leader and every node is healthy.
     func settle(within limit: Double) {
         let end = now + limit
         while violation == nil, !isSettled {
@@ -107,7 +112,9 @@ package final class World {
         }
     }
 
-    /// Runs until every node serves a working credential for each of `ids`, which does not require a leader.
+    /// Runs until every node serves a valid credential for each of `ids`.
+    ///
+    /// Unlike `settle`, this does not wait for a leader.
     func awaitService(of ids: [CredentialID], within limit: Double) {
         let end = now + limit
         while violation == nil, !ids.allSatisfy(isServedByAllNodes) {

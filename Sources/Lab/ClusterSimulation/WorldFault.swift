@@ -2,7 +2,7 @@ import KeeperCore
 
 /// A fault that can be injected into a world.
 ///
-/// Changing the order of the cases changes what every seed means.
+/// Reordering the cases invalidates recorded seeds.
 enum WorldFault: CaseIterable {
     // Something is slow or unreachable, but no data is lost.
     case freeze, freezeInCall, cutOff, loseReplies, stepDown, slowRedis, redisDown, restartRedis, reload
@@ -21,7 +21,7 @@ enum WorldFault: CaseIterable {
     /// Faults that justify a rotation.
     static let tokenLoss: [WorldFault] = [.revoke, .externalFetch, .forgeDoubt, .jumpRedisClock, .rejectProbes]
 
-    /// Whether this fault can leave a record without WeChat's newest token and without any mark.
+    /// Whether this fault can leave a record outdated without marking it as such.
     var hidesRotations: Bool {
         let losesRecords = Self.dataLoss.contains(self) && self != .deleteLease
         return losesRecords || self == .externalFetch
@@ -79,7 +79,7 @@ extension World {
         }
     }
 
-    /// Reloads a node without a credential, and again with it shortly afterwards.
+    /// Removes a credential from a node's configuration, then restores it shortly afterwards.
     private func removeAndRestore(_ id: CredentialID, on node: SimulatedNode) {
         // A freeze can reorder the two reloads. Both read this variable, as a real node would read its file, so that an
         // older file is never applied over a newer one.
@@ -93,7 +93,9 @@ extension World {
         }
     }
 
-    /// Kills and restarts a node, where `releasesLease` simulates running `wxkeeper release` in between.
+    /// Kills and restarts a node.
+    ///
+    /// If `releasesLease` is true, simulates running `wxkeeper release` in between.
     private func killAndRestart(_ node: SimulatedNode, releasesLease: Bool) {
         node.kill()
         if releasesLease {
@@ -107,7 +109,9 @@ extension World {
         redis.downUntil = now + between(0.05, 2)
     }
 
-    /// Promotes the replica, while some nodes (most likely the leader) keep talking to the old master for a while.
+    /// Promotes the replica.
+    ///
+    /// Some nodes, usually including the leader, keep talking to the old master for a while.
     private func failOver() {
         guard redis.oldMasterClients.isEmpty else { return }
         redis.oldMaster = redis.master

@@ -5,7 +5,9 @@ import KeeperCore
 package struct SimulatedApp: Sendable {
     /// The appid, or any name for a WeCom app.
     package var id: String
-    /// The AppSecret, which WeCom uses to distinguish the apps of a corporation.
+    /// The AppSecret.
+    ///
+    /// WeCom also uses it to tell a corporation's apps apart.
     package var secret: String
     /// The corpid of a WeCom app, and nil for any other app.
     package var corporation: String?
@@ -15,21 +17,25 @@ package struct SimulatedApp: Sendable {
     package var allowList: [String]
     /// Whether `allowList` also applies to logins.
     ///
-    /// WeChat's documentation and developers' reports disagree about that.
+    /// WeChat's documentation and developer reports disagree on this.
     package var allowListAppliesToLogins = false
     /// The number of characters in a token, at least 16.
     package var tokenLength: Int
 
-    // The quotas default to those of a new official account.
+    // The defaults match the quotas for a new Official Account.
     package var classicPerDay = 2000
     package var stablePerDay = 500_000
     package var forcedPerDay = 20
     /// The per-minute quota of each token endpoint.
     package var perMinute = 10_000
-    /// The daily quotas of ordinary calls by path, where unlisted paths are unlimited.
+    /// Daily API quotas by path.
+    ///
+    /// Unlisted paths are unlimited.
     package var callsPerDay: [String: Int] = [:]
 
-    /// The openids of users who have unsubscribed, so that messages to them get errcode 43004.
+    /// The openids of unsubscribed users.
+    ///
+    /// Messages to them fail with errcode 43004.
     package var unsubscribedUsers: Set<String> = []
 
     package init(

@@ -4,13 +4,13 @@ package import KeeperCore
 package struct SimulatedCall: Sendable {
     /// What the call did.
     package enum Result: String, Sendable {
-        /// It created a token.
+        /// Issued a new token.
         case issued
-        /// It returned the app's existing token.
+        /// Returned the app's existing token.
         case repeated
-        /// It was an ordinary API call or a login, and succeeded.
+        /// Completed an ordinary API call or a login.
         case accepted
-        /// It got an errcode.
+        /// Failed with an errcode.
         case rejected
         case ticketIssued = "ticket-issued"
         case ticketRepeated = "ticket-repeated"
@@ -36,7 +36,7 @@ package struct SimulatedCall: Sendable {
     /// The 1-based position in the log.
     package let sequence: Int
     package let endpoint: SimulatedEndpoint
-    /// The app that the call names, or whose token it carries.
+    /// The app identified by the call's appid or token.
     package let app: String?
     /// The caller's IP address.
     package let address: String
@@ -47,7 +47,9 @@ package struct SimulatedCall: Sendable {
     package let fault: SimulatedFault?
     /// When the last byte of the request arrived.
     package let start: Instant
-    /// The time by which the call had taken effect and the caller had stopped waiting, or nil until then.
+    /// When the call ended, or nil while it is in flight.
+    ///
+    /// A call ends once it has taken effect and the caller has stopped waiting.
     package var end: Instant?
     /// Nil until the call has taken effect.
     package var result: Result?
@@ -69,10 +71,12 @@ package struct SimulatedCall: Sendable {
         return asksForNewToken && mayHaveIssued
     }
 
-    /// Whether WeChat executes the call despite its fault, if it has one.
+    /// Whether WeChat executes the call.
+    ///
+    /// Some faults prevent this.
     var takesEffect: Bool { fault?.takesEffect ?? true }
 
-    /// The end time for comparisons, where a call in flight ends after all others.
+    /// The end time, or `.never` while the call is in flight.
     fileprivate var endOrNever: Instant { end ?? .never }
 }
 

@@ -1,4 +1,6 @@
-/// The simulated endpoints, under their names in the control API.
+/// The simulated endpoints.
+///
+/// The raw values are the names used in the control API.
 package enum SimulatedEndpoint: String, Sendable, CaseIterable {
     case token
     case stableToken = "stable_token"

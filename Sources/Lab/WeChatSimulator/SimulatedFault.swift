@@ -4,27 +4,27 @@ package struct SimulatedFault: Sendable {
     package enum Kind: Equatable, Sendable {
         /// The normal response, after the fault's delays.
         case delay
-        /// No response until the caller disconnects, and the call has no effect.
+        /// Hangs without executing the call.
         case hang
-        /// No response until the caller disconnects, although the call takes effect.
+        /// Executes the call, but never responds.
         case lostResponse
         /// A TCP reset before the call takes effect.
         case resetBefore
         /// A TCP reset after the call has taken effect.
         case resetAfter
-        /// This errcode, and the call has no effect.
+        /// Returns the given errcode without executing the call.
         case error(Int, message: String? = nil)
-        /// An HTML page with this status, and the call has no effect.
+        /// Returns an HTML page with the given status, without executing the call.
         case status(Int)
-        /// Half of the declared body, after which the connection closes.
+        /// Sends half the body, then closes the connection.
         case truncated
         /// A chunked response that is prefixed with this many spaces.
         case huge(bytes: Int)
         /// The response, one byte at a time.
         case drip(every: Duration)
-        /// This text instead of the response.
+        /// Replaces the response body with the given text.
         case body(String)
-        /// The response with this JSON text as `expires_in`, or without that field if nil.
+        /// Replaces `expires_in` with the given JSON text, or removes it if nil.
         case expiresIn(String?)
 
         fileprivate var takesEffect: Bool {
@@ -45,7 +45,9 @@ package struct SimulatedFault: Sendable {
     let delayAfter: Duration
     let takesEffect: Bool
 
-    /// Creates a fault for calls that match `app`, `endpoint` and `node`, where nil matches anything.
+    /// Creates a fault for calls that match `app`, `endpoint` and `node`.
+    ///
+    /// A nil filter matches any call.
     ///
     /// - Parameters:
     ///   - kind: What the caller sees.

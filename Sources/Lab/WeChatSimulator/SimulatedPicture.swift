@@ -2,7 +2,7 @@
 ///
 /// It starts like a JPEG and is not valid UTF-8.
 package enum SimulatedPicture {
-    /// A prime, so that any buffer that is reordered or duplicated in transit changes the picture.
+    /// The length is prime, so that reordering or duplicating a buffer in transit changes the picture.
     private static let blockLength = 65_521
     private static let jpegSignature: [UInt8] = [0xFF, 0xD8, 0xFF]
 

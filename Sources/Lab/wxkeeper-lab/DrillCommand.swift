@@ -9,12 +9,12 @@ struct DrillCommand: AsyncParsableCommand {
         commandName: "drill",
         abstract: "Run failure drills on temporary clusters under load.",
         discussion: """
-            Each run takes about 15 seconds, except for the storm. Exits with 1 if a guarantee is violated. See \
-            docs/drill.md.
+            Each run takes about 15 seconds, except for the 'storm' drill. Exits with status 1 if a guarantee is \
+            violated. See docs/drill.md.
             """
     )
 
-    @Argument(help: "The drills to run.")
+    @Argument(help: "The drills to run, or 'all'.")
     var names = ["all"]
 
     @Flag(help: "List the drills.")
@@ -23,10 +23,10 @@ struct DrillCommand: AsyncParsableCommand {
     @Option(name: .customLong("repeat"), help: "The number of times to run each drill.")
     var runs = 1
 
-    @Option(help: "The number of runs of a drill to execute in parallel. A busy machine distorts the timings.")
+    @Option(help: "The number of parallel runs per drill. Timings are less accurate on a busy machine.")
     var jobs = 1
 
-    @Option(help: "Reads per second. (default: 200, or 10 in a storm)")
+    @Option(help: "Reads per second. (default: 200, or 10 for the 'storm' drill)")
     var rate: Int?
 
     @Option(help: "The load balancer.")
@@ -61,15 +61,15 @@ struct DrillCommand: AsyncParsableCommand {
         let knownNames = Drill.all.map(\.name) + [StormDrill.name, "all"]
         for name in names where !knownNames.contains(name) {
             let suggestion = Suggestion.closest(to: name, among: knownNames)
-            let hint = suggestion.map { "did you mean \($0)?" } ?? "see --list"
-            throw ValidationError("there is no drill \(name); \(hint)")
+            let hint = suggestion.map { "did you mean '\($0)'?" } ?? "see --list"
+            throw ValidationError("unknown drill '\(name)'; \(hint)")
         }
 
         if isStorm, names.count > 1 || report != nil || followerProgram != nil {
-            throw ValidationError("the storm cannot be combined with other drills, --report or --with")
+            throw ValidationError("the 'storm' drill cannot be combined with other drills, --report or --with")
         }
         if !isStorm, storm.isAnySet {
-            throw ValidationError("--seed, --duration, --sentinel and --logs apply only to `drill storm`")
+            throw ValidationError("--seed, --duration, --sentinel and --logs apply only to the 'storm' drill")
         }
     }
 
@@ -140,7 +140,7 @@ struct DrillCommand: AsyncParsableCommand {
 
         return try await seeds.concurrentMap(limit: jobs) { seed in
             if !json {
-                printAndFlush("storm \(seed) is running")
+                printAndFlush("running storm with seed \(seed)")
             }
             let result = await storm.drill(seed: seed, options: options).run()
             try Task.checkCancellation()

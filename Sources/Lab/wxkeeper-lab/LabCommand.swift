@@ -19,7 +19,9 @@ func printAndFlush(_ text: String) {
     fflush(nil)
 }
 
-/// Runs `body`, or returns nil once Ctrl-C, SIGTERM or SIGHUP has canceled it and it has cleaned up.
+/// Runs `body`, canceling it on SIGINT, SIGTERM or SIGHUP.
+///
+/// If interrupted, waits for `body` to clean up and returns nil.
 func untilInterrupted<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value? {
     let signals = await UnixSignalsSequence(trapping: .sigint, .sigterm, .sighup)
     return try await withThrowingTaskGroup(of: Value?.self) { group in
@@ -35,7 +37,7 @@ func untilInterrupted<Value: Sendable>(_ body: @escaping @Sendable () async thro
     }
 }
 
-/// Exits with status 69 unless these programs, and those that every cluster needs, are installed.
+/// Exits with status 69 if wxkeeper, Redis or any of the given programs is not installed.
 func requirePrograms(_ names: [String]) throws {
     do {
         for name in ["wxkeeper", "redis-server", "redis-cli"] + names {

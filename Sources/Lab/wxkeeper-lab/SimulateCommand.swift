@@ -6,7 +6,7 @@ import WeChatSimulator
 struct SimulateCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "simulate",
-        abstract: "Run a simulated WeChat.",
+        abstract: "Run the WeChat simulator.",
         discussion: """
             The control API is under /simulator/ (see docs/drill.md). It has no authentication, so listen on a \
             loopback address only.
@@ -56,7 +56,7 @@ struct SimulateCommand: AsyncParsableCommand {
             latency: parseDuration(latency, of: "--latency"),
             tls: tls.isEmpty ? nil : (certificate: tls[0], key: tls[1])
         ) { wechat in
-            printAndFlush("WeChat is simulated at \(wechat.url)")
+            printAndFlush("WeChat simulator listening on \(wechat.url)")
             await signals.waitForFirst()
         }
     }
@@ -73,7 +73,7 @@ struct SimulateCommand: AsyncParsableCommand {
 
     /// Splits at colons.
     ///
-    /// The last part is a secret, so it may contain colons, and the error does not quote it.
+    /// The last part is a secret. It may contain colons, and is never included in the error.
     private func split(_ text: String, into names: [String]) throws -> [String] {
         let parts = text.split(separator: ":", maxSplits: names.count - 1).map(String.init)
         guard parts.count == names.count else {

@@ -3,10 +3,10 @@ import Basics
 import ClusterLab
 import FoundationEssentials
 
-/// The options of `drill storm`.
+/// Options for `drill storm`.
 struct StormOptions: ParsableArguments {
     private static let defaultDuration = Duration.seconds(60)
-    /// Limited because overlaps are detected in the simulator's call log, which is bounded.
+    /// The duration is capped because overlap detection relies on the simulator's bounded call log.
     private static let allowedDuration = Duration.seconds(1)...Duration.seconds(3600)
 
     @Option(help: "The seed that selects the faults. With --repeat, each run uses the next seed. (default: random)")

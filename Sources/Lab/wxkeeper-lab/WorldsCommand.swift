@@ -5,8 +5,8 @@ import KeeperCore
 struct WorldsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "worlds",
-        abstract: "Run the production core in simulated worlds with random faults.",
-        discussion: "If a world violates a guarantee, prints its seed and exits with 1."
+        abstract: "Run the core logic in seeded simulations (\"worlds\") with random faults.",
+        discussion: "If a world violates a guarantee, prints its seed and exits with status 1."
     )
 
     /// The combined results of one or more worlds.
@@ -20,19 +20,19 @@ struct WorldsCommand: AsyncParsableCommand {
     private static let worldsPerTask = 250
     private static let maxPrintedViolations = 10
 
-    @Argument(help: "The number of worlds.")
+    @Argument(help: "The number of simulations to run.")
     var count: UInt32 = 1000
 
     @Option(help: "The first world's seed.")
     var seed: UInt32 = 1
 
-    @Option(help: "The kind of world.")
+    @Option(help: "The fault profile.")
     var kind = Trial.Kind.ordinary
 
-    @Option(help: ArgumentHelp("Disable one rule, which should make some worlds fail.", valueName: "rule"))
+    @Option(help: ArgumentHelp("Disable a protocol rule. Some worlds should then fail.", valueName: "rule"))
     var without: Rule?
 
-    @Flag(help: "List the rules.")
+    @Flag(help: "List the rules that --without accepts.")
     var listRules = false
 
     @Flag(help: "Run only the first world, and print every fault and action.")

@@ -3,7 +3,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// A change has taken effect on every node by the time the request returns, so these tests never wait for it.
+/// Tests runtime changes through the admin API.
+///
+/// Changes reach every node before the request returns, so these tests don't poll for them.
 @Suite(.serialized) struct AdminTests {
     @Test func addingOrRevokingAClientTakesEffectOnAllNodesImmediately() async throws {
         try await withCluster { cluster in
@@ -119,7 +121,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `what GET returns can be PUT`() async throws {
+    @Test func `settings round-trip through GET and PUT`() async throws {
         try await withCluster {
             $0.nodes = 1
         } do: { cluster in

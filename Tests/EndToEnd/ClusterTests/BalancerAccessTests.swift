@@ -5,7 +5,9 @@ import Testing
 ///
 /// A script stands in for the nodes, so the tests can see exactly what the balancer forwards.
 @Suite(.serialized) struct BalancerAccessTests {
-    /// A stub node that is live but never ready, echoes each request, and disconnects if the path ends in `drop`.
+    /// A stub node that is live but never ready.
+    ///
+    /// It echoes each request, or disconnects if the path ends in `drop`.
     private static let nodeScript = """
         import http.server, sys, threading
 

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// The configurations in `deploy/haproxy` and `deploy/nginx`.
+/// Tests the configurations in `deploy/haproxy` and `deploy/nginx`.
 @Suite(.serialized) struct BalancerTests {
     @Test func requestsAreStillForwardedWhenNoNodeHasAToken() async throws {
         try await withCluster {
@@ -64,7 +64,7 @@ import WeChatSimulator
 
             // One read goes to each node, and the first node stays frozen.
             async let tokens = cluster.nodes.concurrentMap { _ in await cluster.front.token(of: stable) }
-            // We cannot observe the reads arriving, but HAProxy would reject them immediately.
+            // Give the reads time to arrive. If HAProxy were going to reject them, it would do so immediately.
             try await Task.sleep(for: .milliseconds(500))
             for node in cluster.nodes.dropFirst() {
                 node.send(.resume)

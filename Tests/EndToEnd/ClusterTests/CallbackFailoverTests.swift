@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// A long run sends 10 000 pushes, and its outages last minutes.
+/// In long-run mode, these tests send 10,000 pushes and outages last up to five minutes.
 @Suite(.serialized) struct CallbackFailoverTests {
     private let count = isLongRun ? 10_000 : 150
     private let perSecond = isLongRun ? 50 : 15
@@ -92,7 +92,7 @@ import WeChatSimulator
         try await load.startSubscribers()
         if isLongRun {
             try await load.waitForAllEvents(within: deliveryTimeout)
-            print("the backlog has arrived after \(ContinuousClock.now - returnTime)")
+            print("backlog drained in \(ContinuousClock.now - returnTime)")
         }
         try await pushing
 

@@ -6,13 +6,13 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Acknowledged events are delivered whatever happens to Redis, and a backlog never affects tokens.
+/// Tests that acknowledged events survive Redis failures, and that a backlog never affects tokens.
 @Suite(.serialized) struct EventLossTests {
     enum RedisLoss: CaseIterable {
         case emptyRestart
         case flush
         case oldBackup
-        /// Redis evicts one key of each queue.
+        /// Redis evicts one key from each queue.
         case eviction
     }
 
@@ -189,7 +189,7 @@ import WeChatSimulator
             try await fixture.pushMany(7, at: [1])
             try await fixture.waitForDeliveries(7)
             try await node.stop()
-            // The last push shows that the other node has read the stopped node's last report.
+            // Push one more event, so the total proves that the other node has read the stopped node's final report.
             try await fixture.pushMany(1, at: [0], prefix: "last")
             try await eventually(front, shows: #""backlog":8,"client":"worker""#, at: "/inbox")
             try await fixture.waitUntilProgramHasNoBacklog()

@@ -1,6 +1,6 @@
 import Testing
 
-/// A sample of the drills.
+/// Runs a subset of the drills.
 @Suite(.serialized) struct FailoverTests {
     @Test func killingTheLeaderDuringACallCausesOneExtraRotation() async throws {
         try await expectDrillToPass("kill-leader-in-call")

@@ -124,7 +124,7 @@ private final class HangingSubscriber: Sendable {
                     let text = String(repeating: unit, count: 16_000)
                     return try await node.http.send("POST", target, json: "<xml><Encrypt>\(text)</Encrypt></xml>")
                 }
-                // The ratio is about 0.7. It rises to 2 to 8 if the body is parsed before the signature check.
+                // The ratio is about 0.7. Parsing the body before checking the signature makes it 2 to 8.
                 #expect(ratio < 1.5)
             }
         }
@@ -190,7 +190,7 @@ private final class HangingSubscriber: Sendable {
         }
     }
 
-    /// Runs `body` with one node, one app in safe mode and its keys, and the pull subscriber `worker`.
+    /// Runs `body` against one node that has a safe-mode app and a pull subscriber named `worker`.
     private func withPullSubscriber(
         _ settings: String = "",
         _ body: (Cluster, SimulatedKeys) async throws -> Void
@@ -229,7 +229,7 @@ extension LabNode {
         try #require(response.status == 200)
     }
 
-    /// The CPU time that the node spends on requests filled with `hostile`, divided by that for `baseline`.
+    /// Returns the node's CPU cost for requests filled with `hostile`, relative to `baseline`.
     fileprivate func costRatio(
         of hostile: String,
         to baseline: String,

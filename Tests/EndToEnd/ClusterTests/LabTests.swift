@@ -42,7 +42,7 @@ import WeChatSimulator
             #expect(page.contains("reads failed"))
             #expect(page.contains("a dead token was"))
             #expect(page.contains("overlapping calls: 1"))
-            #expect(page.contains("needless rotations: 1"))
+            #expect(page.contains("unnecessary rotations: 1"))
             #expect(page.contains("gateway calls executed twice: 1"))
             #expect(page.contains("contradicts what WeChat did: 1"))
             #expect(page.contains("rejected before sending"))
@@ -52,7 +52,7 @@ import WeChatSimulator
 
     @Test func demoCommandsWorkAndKillingTheDemoLeavesNoProcess() async throws {
         try await Sandbox.with { sandbox in
-            // With this TMPDIR, the demo's children have the sandbox's path among their arguments.
+            // Setting TMPDIR puts the sandbox path in each child's command line, so we can find them later.
             let environment = ["TMPDIR": sandbox.path]
             let demo = try await sandbox.start("wxkeeper-lab", ["demo", "--port", "0"], environment: environment)
             try await demo.waitFor("Ctrl-C")

@@ -88,7 +88,9 @@ import WeChatSimulator
         }
     }
 
-    /// Overrides `send` to stop the process once, after its last deadline check, if the trigger file exists.
+    /// An `LD_PRELOAD` library that suspends the process just before it sends a token request.
+    ///
+    /// This happens after the node's last deadline check, and only if the trigger file exists.
     private static let freezer = """
         #include <signal.h>
         #include <stdlib.h>

@@ -226,7 +226,7 @@ import WeChatSimulator
         }
     }
 
-    /// A classic token or a forced refresh would take 5.8 s longer, because rotations wait that long after a restart.
+    /// Reports a stable token instead of forcing a rotation, which would have to wait 5.8 s after Redis restarts.
     @Test func readsSucceedDuringARedisOutageAndRefreshesWorkAfterwards() async throws {
         try await withCluster { cluster in
             await cluster.expectNoClientImpact {
@@ -249,7 +249,7 @@ import WeChatSimulator
 
     /// Expects that every node serves a token after `repair`.
     ///
-    /// Without it, a node backs off for minutes after a rejection, which is longer than `token(of:)` waits.
+    /// Nodes back off for minutes after a rejection, so this times out unless `repair` triggers an immediate retry.
     private func expectRecovery(in cluster: Cluster, by repair: () async throws -> Void) async throws {
         try await repair()
         try await cluster.token(of: stable)

@@ -19,7 +19,7 @@ import WeChatSimulator
             await cluster.redis.stop()
             try await cluster.waitUntilLeaderless()
 
-            // Stable and WeCom tokens can still be replaced, and a classic one cannot.
+            // Stable and WeCom tokens can still be replaced, but classic tokens cannot.
             let stableToken = try await cluster.replaceTokenWithoutRedis(of: stable)
             try await cluster.replaceTokenWithoutRedis(of: office)
             try await eventually(follower.http, shows: "the classic token expires in")
@@ -33,7 +33,7 @@ import WeChatSimulator
             try await eventually(follower.http, shows: #""ticket":"#, at: "/ticket?appid=\(stable)&type=jsapi")
             #expect(cluster.wechat.calls.count { $0.isRotating } == 1)
 
-            // Redis restarts with the revoked token, which no node may serve again.
+            // Redis restarts with the revoked token. The nodes must not serve it again.
             let returnedAt = cluster.wechat.now
             try await cluster.redis.start()
             try await eventually("Redis has a new version", every: .milliseconds(50)) {

@@ -5,7 +5,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Time and memory with many apps, which `make bench` measures with a release build.
+/// Time and memory benchmarks with many apps.
+///
+/// Run them with `make bench`, which uses a release build.
 @Suite(.serialized, .enabled(if: isBenchmarkRun)) struct ScaleTests {
     @Test func newTokenReachesEveryNodeWithinTenMilliseconds() async throws {
         try await Cluster.with(plan(apps: 500)) { cluster in
@@ -106,7 +108,9 @@ import WeChatSimulator
         }
     }
 
-    /// Returns a plan with the apps wx1, wx2 and so on, which does not start the nodes.
+    /// Returns a plan with apps named wx1, wx2 and so on.
+    ///
+    /// The caller must start the nodes.
     private func plan(apps count: Int) -> ClusterPlan {
         var plan = ClusterPlan()
         plan.apps = (1...count).map { LabApp("wx\($0)") }
@@ -114,7 +118,9 @@ import WeChatSimulator
         return plan
     }
 
-    /// Measures the time from WeChat's response until every follower serves the token, including two round trips.
+    /// Measures the time from WeChat's response until every follower serves the token.
+    ///
+    /// The result includes two HTTP round trips.
     private func measurePropagation(
         of app: String,
         from leader: LabNode,

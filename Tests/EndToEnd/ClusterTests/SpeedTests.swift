@@ -2,7 +2,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Limits on response times, which `make bench` measures with a release build.
+/// Response time benchmarks.
+///
+/// Run them with `make bench`, which uses a release build.
 @Suite(.serialized, .enabled(if: isBenchmarkRun)) struct SpeedTests {
     @Test func everyNodeServesATokenWithinFiveSecondsOfCorrectingTheAppSecret() async throws {
         try await withCluster {

@@ -13,10 +13,12 @@ let office = "office"
 
 /// How long a dead token may be served.
 ///
-/// This is generous enough for a busy machine. `wxkeeper-lab drill` checks the five seconds that we promise.
+/// This is generous enough for a busy machine. `wxkeeper-lab drill` checks the actual five-second guarantee.
 let maxDeadTime = Duration.seconds(30)
 
-/// Runs `body` with a cluster that logs at trace level, and expects no overlapping calls and no secrets in the logs.
+/// Runs `body` against a cluster that logs at trace level.
+///
+/// Fails the test if any rotating calls overlap or a secret appears in the logs.
 func withCluster(
     _ change: (inout ClusterPlan) -> Void = { _ in },
     sourceLocation: SourceLocation = #_sourceLocation,
@@ -130,7 +132,7 @@ extension Cluster {
         try await sandbox.start("redis-cli", ["-p", "\(redis.port)", "-r", "-1", "-i", "0.02"] + command)
     }
 
-    /// Points the alarm webhook at the simulator, which records alarms as messages of another app.
+    /// Points the alarm webhook at the simulator, which records alarms as messages from another app.
     ///
     /// Call this before starting the nodes.
     func collectAlarms() throws {

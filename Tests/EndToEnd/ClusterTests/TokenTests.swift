@@ -57,7 +57,7 @@ import WeChatSimulator
         plan.overlap = .seconds(3)
         plan.watch = .seconds(1)
 
-        // The calls of two clusters may overlap, which `withCluster` would not allow.
+        // Calls from two clusters may overlap, so we can't use `withCluster`.
         try await Cluster.with(plan) { cluster in
             let otherDatabase = cluster.redis.url + "/1"
             try cluster.nodes[1].configure(replacing: cluster.redis.url, with: otherDatabase)
@@ -123,7 +123,7 @@ import WeChatSimulator
             try await cluster.redis.run("SAVE")
             output += try readFile("\(cluster.sandbox.path)/\(cluster.redis.port).rdb")
 
-            // The planted line shows that the search would find a secret.
+            // Plant a secret to prove that the search works.
             let leaks = try await cluster.linesWithSecrets(in: output + "\nplanted \(token)")
             #expect(leaks == "planted \(token)\n")
         }

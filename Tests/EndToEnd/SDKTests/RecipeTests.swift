@@ -55,7 +55,7 @@ struct RecipeTests {
         }
     }
 
-    /// Only the English page is run.
+    /// Only the English guide's commands are executed, so the Chinese guide must match.
     @Test func theChineseHostsGuideHasTheSameCommands() throws {
         let english = try readFile(repositoryPath + "/docs/hosts.md")
         let chinese = try readFile(repositoryPath + "/docs/zh/hosts.md")
@@ -64,7 +64,7 @@ struct RecipeTests {
         }
     }
 
-    /// The contents of a Markdown page's code blocks in that language.
+    /// Returns the contents of all code blocks tagged with `language`.
     private func codeBlocks(_ language: String, in page: String) -> [String] {
         let firstLine = language + "\n"
         let blocks = page.split(separator: "```").filter { $0.hasPrefix(firstLine) }
@@ -72,7 +72,7 @@ struct RecipeTests {
     }
 }
 
-/// Options of `unshare` that give a program its own port 443 and its own `/etc/hosts`, without being root.
+/// `unshare` options that give an unprivileged program its own port 443 and `/etc/hosts`.
 private let namespaces = ["--map-root-user", "--net", "--mount"]
 
 private func hasNamespaces() async -> Bool {

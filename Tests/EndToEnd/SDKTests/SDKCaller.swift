@@ -6,13 +6,15 @@ import WeChatSimulator
 /// It repeats its job until the file `$STOP` exists, never retries, and prints `ok RESULT` or `error REASON` per round.
 struct SDKCaller {
     enum Job: String {
-        /// Gets a token, uses it to call WeChat, reports it if it is rejected, and prints the final token.
+        /// Gets a token, calls WeChat with it, and prints it.
+        ///
+        /// If WeChat rejects the token, reports it and prints the replacement.
         case tokens
         /// Sends "NAME 消息 ROUND" through the gateway.
         case messages
         /// Logs "user" in to a Mini Program and a web page with a client key as the secret, and prints the openid.
         ///
-        /// A round makes four calls, so with three nodes even a single caller sends every call to every node.
+        /// Each round makes four calls, so round robin across three nodes eventually sends each call to each node.
         case logins
 
         /// The pause between two rounds.
@@ -20,7 +22,7 @@ struct SDKCaller {
             switch self {
             case .tokens: 500
             case .messages: isLongRun ? 0 : 100
-            // All callers share one address. The pause keeps them far below its limit for keyless calls on any machine.
+            // All callers share one address, so pause to stay well below the rate limit for keyless calls.
             case .logins: 100
             }
         }
@@ -29,7 +31,9 @@ struct SDKCaller {
     enum Language {
         case python, php, java, go, node
 
-        /// Returns the command that starts this language's client, where `buildFolder` holds the compiled clients.
+        /// Returns the command that starts this language's client.
+        ///
+        /// `buildFolder` contains the compiled clients.
         fileprivate func command(buildFolder: String) -> [String] {
             switch self {
             case .python: [SDKPaths.python, SDKPaths.programs + "/client.py"]
@@ -41,7 +45,7 @@ struct SDKCaller {
         }
     }
 
-    /// Names the language, the library and the balancer.
+    /// A label made up of the language, library and balancer.
     let name: String
     let balancer: Balancer
     let process: ChildProcess
@@ -59,7 +63,7 @@ struct SDKCaller {
         errors.filter { !$0.contains("HTTP 502") && !$0.contains("HTTP 504") }
     }
 
-    /// The texts of the messages for which the caller got a confirmation.
+    /// The messages that the caller reported as sent.
     var confirmedMessages: [String] {
         var messages: [String] = []
         for (number, round) in zip(1..., rounds) where round.hasPrefix("ok") {

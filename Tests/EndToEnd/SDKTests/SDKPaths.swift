@@ -4,7 +4,7 @@ import Testing
 
 /// The locations of the SDKs and the test programs.
 enum SDKPaths {
-    /// The folder that `deploy/scripts/install-sdks.sh` installed into, or an empty string if it is not set.
+    /// The directory where `install-sdks.sh` put the SDKs, or an empty string if `WXKEEPER_SDKS` is not set.
     static let installation = ProcessInfo.processInfo.environment["WXKEEPER_SDKS"] ?? ""
     static let python = installation + "/bin/python3"
     static let programs = repositoryPath + "/Tests/EndToEnd/SDKTests/Programs"

@@ -87,7 +87,7 @@ struct SDKTests {
 
             #expect(cluster.wechat.repeatedCodes == [])
             for caller in callers {
-                // The login in flight fails, and perhaps one that was written to a connection of the dead node.
+                // The in-flight login fails. One more may fail on a stale connection to the dead node.
                 #expect((1...2).contains(caller.errors.count), "\(caller.name): \(caller.errors)")
                 #expect(caller.errorsNotFromBalancer == [], "\(caller.name)")
                 #expect(Set(caller.rounds.suffix(30)) == ["ok user"], "\(caller.name)")
@@ -143,7 +143,7 @@ struct SDKTests {
         }
     }
 
-    /// Only the dead node knew whether WeChat got the calls in flight, so their senders must get an error.
+    /// The outcome of in-flight calls is lost with the node, so their senders must get an error.
     @Test(.enabled(if: isLongRun))
     func killingTheLeaderFailsOnlyItsInFlightMessages() async throws {
         try await sendMessages { cluster, _ in
@@ -153,7 +153,7 @@ struct SDKTests {
         }
     }
 
-    /// The worst moment for `kill -9`: any retry, by a balancer or an HTTP library, would deliver the message twice.
+    /// Kills the node after delivery, when any retry by a balancer or HTTP library would duplicate the message.
     @Test func aMessageIsNotResentWhenItsNodeIsKilledAfterDelivery() async throws {
         try await sendMessages { cluster, senders in
             let leader = try await cluster.leader()
@@ -171,8 +171,8 @@ struct SDKTests {
 
     /// Sends messages while `endLeader` runs, the tokens are revoked and Redis is flushed, then checks each sender.
     ///
-    /// It expects that a confirmed message arrived exactly once and any other at most once, and that every error is a
-    /// 502 or 504. In a long run each sender sends at least 1000 messages, without a pause.
+    /// Confirmed messages must arrive exactly once, and all others at most once. Every error must be a 502 or 504. In
+    /// long-run mode, each sender sends at least 1,000 messages back to back.
     private func sendMessages(
         in test: String = #function,
         while endLeader: (Cluster, [SDKCaller]) async throws -> Void,

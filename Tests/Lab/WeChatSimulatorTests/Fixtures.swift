@@ -6,7 +6,7 @@ let desk = SimulatedApp(id: "desk", secret: "d", corporation: "corp")
 let door = SimulatedApp(id: "door", secret: "o", corporation: "corp")
 let apps = [shop, desk, door]
 
-/// The request for a classic token of `shop`.
+/// The request path that fetches a classic token for `shop`.
 let classicPath = "/cgi-bin/token?grant_type=client_credential&appid=shop&secret=s"
 
 /// The top-level fields of a JSON object, as text.

@@ -279,7 +279,7 @@ final class SimulatorCoreTests {
         wechat.logins.issueCode(for: app, openid: "u", at: now)
     }
 
-    /// The errcode of an ordinary call with that token.
+    /// Makes an API call with the given token, and returns the errcode.
     private func errcode(using token: String) -> String {
         send("/cgi-bin/get_api_domain_ip?access_token=\(token)")["errcode", default: "0"]
     }

@@ -19,7 +19,7 @@ package enum Balancer: String, CaseIterable, Sendable {
         }
 
         let process = try await sandbox.start(rawValue, arguments)
-        try await process.waitUntil("\(rawValue) listens") {
+        try await process.waitUntil("\(rawValue) is listening") {
             // The balancer rejects this path itself, so it responds even if no node is running.
             let response = try? await front.get("/internal/")
             return response != nil
@@ -62,7 +62,7 @@ package enum Balancer: String, CaseIterable, Sendable {
         text.replace(shortTimeout) { match in "\(match.setting) 20s" }
     }
 
-    /// An unprivileged user may lack the descriptors that HAProxy asks for, and access to nginx's default paths.
+    /// Lowers HAProxy's connection limits and moves nginx's files, so that both can run without root.
     private func adaptForUnprivilegedUser(_ text: inout String, folder: String) {
         switch self {
         case .haproxy:

@@ -18,7 +18,7 @@ package struct Cluster: Sendable {
 
     /// Starts a cluster, runs `body` once every node serves every token, and then kills all processes.
     ///
-    /// It throws if a node crashed. `body` might not notice a crash, because the balancer hides it and ``recover()``
+    /// Throws if a node crashed. `body` might not notice a crash, because the balancer hides it and ``recover()``
     /// restarts the node.
     package static func with<Value>(
         _ plan: ClusterPlan = ClusterPlan(),
@@ -82,11 +82,13 @@ package struct Cluster: Sendable {
         }
     }
 
-    /// Waits until every running node serves the app's newest token, which must be valid and not `old`, and returns it.
+    /// Waits until every running node serves the app's newest token, and returns that token.
+    ///
+    /// The token must be valid and different from `old`.
     @discardableResult
     package func token(of app: String, after old: String? = nil) async throws -> String {
         var newest = ""
-        try await eventually("all nodes serve the newest token of \(app)", every: .milliseconds(50)) {
+        try await eventually("all nodes serve the newest token for \(app)", every: .milliseconds(50)) {
             newest = wechat.token(of: app) ?? ""
             guard newest != old, wechat.isAlive(newest) else { return false }
 
@@ -103,7 +105,7 @@ package struct Cluster: Sendable {
     package func replaceToken(of app: String) async throws -> String {
         let old = wechat.token(of: app)
         wechat.revoke(app)
-        try await eventually("the token of \(app) is replaced", every: .milliseconds(200)) {
+        try await eventually("the token for \(app) is replaced", every: .milliseconds(200)) {
             try await leader().http.report(old, of: app)
             return wechat.token(of: app) != old
         }
@@ -112,13 +114,13 @@ package struct Cluster: Sendable {
 
     /// Revokes a stable or WeCom token at WeChat, reports it to every running node, and returns the new token.
     ///
-    /// Without Redis, a node that gets no report does not learn of the new token until its next watch.
+    /// While Redis is down, a node that gets no report does not see the new token until its next periodic check.
     @discardableResult
     package func replaceTokenWithoutRedis(of app: String) async throws -> String {
         let old = wechat.token(of: app)
         wechat.revoke(app)
         try await runningNodes.concurrentMap { node in
-            try await eventually("node \(node.name) replaces the token of \(app)", every: .milliseconds(200)) {
+            try await eventually("node \(node.name) replaces the token for \(app)", every: .milliseconds(200)) {
                 let response = try await node.http.report(old, of: app)
                 return wechat.isAlive(response["access_token"] ?? "")
             }

@@ -1,12 +1,14 @@
 import Basics
 
-/// The description of a ``Cluster`` to start.
+/// The configuration for a ``Cluster``.
 ///
 /// The nodes' timings default to the production values.
 package struct ClusterPlan: Sendable {
     // MARK: Nodes
 
-    /// The number of nodes, from 1 to 9, which are named a, b, c and so on.
+    /// The number of nodes, from 1 to 9.
+    ///
+    /// Nodes are named a, b, c and so on.
     package var nodes = 3
     /// Whether the only node runs without a `cluster` section and keeps everything on disk.
     package var isSingleNode = false
@@ -14,18 +16,20 @@ package struct ClusterPlan: Sendable {
     package var startsNodes = true
     /// Extra arguments for `wxkeeper serve`.
     package var arguments: [String] = []
-    /// The apps to configure, where a classic app adds six seconds to startup.
+    /// The apps to configure.
+    ///
+    /// Including a classic app adds six seconds to startup.
     package var apps = [LabApp("wxstable")]
     /// Extra entries for `clients:`, such as `{ id: shop, key: { value: … }, apps: all, can: [read] }`.
     package var clients: [String] = []
     /// The value of `wechat.watch`.
     package var watch = Duration.seconds(60)
 
-    /// The key of the client `lab`, which can read, refresh, log in, observe and operate.
+    /// The key for the `lab` client, which can read, refresh, log in, observe and operate.
     package let key = Crypto.randomBytes(20).hex
-    /// The key of the client `caller`, which can use the gateway and log in.
+    /// The key for the `caller` client, which can use the gateway and log in.
     package let callerKey = Crypto.randomBytes(20).hex
-    /// The key of the client `admin`, which can change apps and clients.
+    /// The key for the `admin` client, which can change apps and clients.
     package let adminKey = Crypto.randomBytes(20).hex
     package let clusterSecret = Crypto.randomBytes(20).hex
 
@@ -40,7 +44,9 @@ package struct ClusterPlan: Sendable {
     // MARK: Redis
 
     package var hasSentinel = false
-    /// Extra lines for the Redis configuration, which are ignored with Sentinel.
+    /// Extra lines for the Redis configuration file.
+    ///
+    /// Ignored if `hasSentinel` is true.
     package var redisSettings: [String] = []
 
     // MARK: The simulated WeChat
@@ -62,7 +68,7 @@ package struct ClusterPlan: Sendable {
     package var hasRelays = false
     /// The balancer's port, or nil to pick free ports.
     ///
-    /// The nodes use the following ports, WeChat uses this port plus 10, and Redis this port plus 20.
+    /// The nodes use consecutive ports after this one. WeChat uses `firstPort + 10`, and Redis uses `firstPort + 20`.
     package var firstPort: UInt16?
 
     /// Creates a plan with the defaults, and lets `change` adjust them.

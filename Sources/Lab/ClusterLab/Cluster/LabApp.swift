@@ -8,7 +8,9 @@ package struct LabApp: Sendable {
     /// The entry in a node's `apps:`.
     package let yaml: String
 
-    /// Creates an app with the given token type, which belongs to `corporation` if it is a WeCom app.
+    /// Creates an app with the given token type.
+    ///
+    /// `corporation` applies only to WeCom apps.
     ///
     /// `settings` holds extra YAML fields, such as `tickets: [jsapi], publish: [seed]`.
     package init(

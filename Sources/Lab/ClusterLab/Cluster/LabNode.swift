@@ -1,6 +1,8 @@
 import Synchronization
 
-/// One node of a ``Cluster``, across its restarts.
+/// A node in a ``Cluster``.
+///
+/// The same instance represents the node across restarts.
 package final class LabNode: Sendable {
     /// A network link that a relay can cut.
     package enum Link: Sendable {
@@ -51,7 +53,7 @@ package final class LabNode: Sendable {
     package func start(_ program: String = "wxkeeper", environment: [String: String] = [:]) async throws {
         let child = try await sandbox.start(program, ["serve", "--config", file] + arguments, environment: environment)
         processes.withLock { $0.append(child) }
-        try await child.waitUntil("node \(name) listens") { await http.isOK("/livez") }
+        try await child.waitUntil("node \(name) is listening") { await http.isOK("/livez") }
     }
 
     /// Sends a signal if the node is running.
@@ -82,9 +84,9 @@ package final class LabNode: Sendable {
         try await ProcessResult(running: "wxkeeper", ["release", "--config", file]).checked()
     }
 
-    /// Edits the configuration file, which takes effect at the next start or SIGHUP.
+    /// Edits the configuration file.
     ///
-    /// Throws if the file does not contain `old`.
+    /// The change takes effect at the next start or SIGHUP. Throws if the file does not contain `old`.
     package func configure(replacing old: String, with new: String) throws {
         let yaml = try readFile(file)
         guard yaml.contains(old) else {
@@ -93,7 +95,9 @@ package final class LabNode: Sendable {
         try writeConfiguration(yaml.replacing(old, with: new))
     }
 
-    /// Throws if any of the node's processes ended other than with status 0 or by SIGKILL.
+    /// Throws if any of the node's processes crashed.
+    ///
+    /// Exit status 0 and SIGKILL do not count as crashes.
     func checkForCrashes() throws {
         let intendedEndings: [ChildProcess.Ending] = [.exited(0), .signaled(ChildProcess.Signal.kill.rawValue)]
         for process in processes.withLock({ $0 }) {

@@ -3,10 +3,10 @@ import CurlClient
 import Synchronization
 package import WeChatSimulator
 
-/// Pushes from WeChat to a dedicated app, and four subscribers that record what they receive.
+/// Generates callback traffic for a dedicated app, and records what its four subscribers receive.
 ///
-/// `bot` has a URL and replies, `crm` has a URL, `worker` pulls from `/events`, and `laptop` runs `wxkeeper listen`.
-/// The pushes and pulls go through the cluster's `front`.
+/// `bot` and `crm` are push subscribers, and `bot` also replies. `worker` pulls from `/events`, and `laptop` runs
+/// `wxkeeper listen`. All requests go through the cluster's `front`.
 package final class CallbackLoad: Sendable {
     package enum Subscriber: CaseIterable, Sendable {
         case bot, crm, worker, laptop
@@ -40,7 +40,9 @@ package final class CallbackLoad: Sendable {
     private let laptop: SimulatedSubscriber
     private let state = Mutex(State())
 
-    /// Adds the app and its subscribers to the running cluster, which costs one token, and runs `body`.
+    /// Adds the app and its subscribers to a running cluster, then runs `body`.
+    ///
+    /// Adding the app causes one token fetch.
     package static func with(_ cluster: Cluster, _ body: (CallbackLoad) async throws -> Void) async throws {
         try await SimulatedSubscriber.run(keys: SimulatedKeys(receiver: app)) { bot in
             try await SimulatedSubscriber.run(keys: SimulatedKeys(receiver: app)) { crm in
@@ -70,7 +72,9 @@ package final class CallbackLoad: Sendable {
     /// The number of acknowledged events that each subscriber has not received yet.
     var missingCounts: [String: Int] { missingCounts(among: state.withLock { $0.acknowledged }) }
 
-    /// Pushes distinct messages that share a sender and timestamp, and returns once each is answered or abandoned.
+    /// Pushes distinct messages with the same sender and timestamp.
+    ///
+    /// Returns once every push has completed or timed out.
     package func push(_ count: Int, perSecond: Int, _ options: SimulatedPusher.Options = .init()) async throws {
         let start = ContinuousClock.now
         try await (0..<count).concurrentMap(limit: 200) { index in
@@ -79,7 +83,7 @@ package final class CallbackLoad: Sendable {
         }
     }
 
-    /// Pushes a new message, and returns once it is answered or abandoned.
+    /// Pushes a new message, and waits until it completes or times out.
     func pushOne(_ options: SimulatedPusher.Options) async throws {
         let number = state.withLock { state in
             state.pushCount += 1
@@ -218,7 +222,7 @@ package final class CallbackLoad: Sendable {
     private func put(_ path: String, _ json: String) async throws -> CurlResponse {
         let response = try await cluster.front.using(key: cluster.plan.adminKey).send("PUT", path, json: json)
         guard response.status == 200 else {
-            throw LabError("PUT \(path) got HTTP \(response.status): \(response.text)")
+            throw LabError("PUT \(path) returned HTTP \(response.status): \(response.text)")
         }
         return response
     }

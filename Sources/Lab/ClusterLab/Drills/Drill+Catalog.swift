@@ -3,7 +3,7 @@ import Localization
 import WeChatSimulator
 
 extension Drill {
-    /// Every drill, in the order of docs/drill.md.
+    /// All drills, in the same order as in docs/drill.md.
     package static let all: [Drill] = [
         stopLeader, stepDown, killLeader, loseLeader, killLeaderInCall, pauseLeader, cutLeader, cutLeaderFromWeChat,
         redisDown, redisOutage, redisEmpty, redisRestore, redisFailover, wechatDown, stampede, rollingRestart,
@@ -287,7 +287,7 @@ extension Drill {
         let token = try await cluster.token(of: targetApp)
         try await cluster.reportConcurrently(token, of: targetApp, recorder)
 
-        // The leader caches WeChat's verdict on the token for two seconds.
+        // The leader caches the result of a token check for two seconds.
         try await Task.sleep(for: .milliseconds(2500))
         cluster.wechat.revoke(targetApp)
         try await cluster.reportConcurrently(token, of: targetApp, recorder)

@@ -23,8 +23,8 @@ package struct Drill: Sendable {
     static let targetApp = "wxvictim"
     /// The classic app for the final check and the gateway calls.
     ///
-    /// They need a separate app for two reasons. An app's unplanned rotations must be a minute apart, and a call with a
-    /// token that a fault has revoked would replace that token earlier than the drill intends.
+    /// This is separate from `targetApp` for two reasons. First, an app's unplanned rotations must be a minute apart.
+    /// Second, a gateway call with a revoked token would trigger a refresh earlier than the drill intends.
     static let controlApp = "wxwitness"
     static let stableApp = "wxstable"
 
@@ -32,18 +32,18 @@ package struct Drill: Sendable {
     package let summary: Localized
     /// The guaranteed maximum time until there is a new leader.
     var maxTakeover: Duration?
-    /// How many new tokens the fault requires.
+    /// The number of rotations the fault is expected to cause.
     var rotations = 0
     var hasRelays = false
     var hasSentinel = false
     let fault: @Sendable (Cluster, Recorder) async throws -> Void
 
-    /// The expected number of rotations: those that the fault requires, plus the one that ends every drill.
+    /// The total number of rotations expected, including the forced refresh at the end of the drill.
     package var expectedRotations: Int { rotations + 1 }
 
     /// Starts a cluster, applies the fault, lets the cluster recover, and forces a token rotation.
     ///
-    /// It throws if the cluster fails to start or a node crashes. Any other failure is part of the recording.
+    /// Throws if the cluster fails to start or a node crashes. Any other failure is part of the recording.
     package func run(_ options: Options) async throws -> Recording {
         try await Cluster.with(plan(for: options)) { cluster in
             if let program = options.followerProgram {
@@ -60,7 +60,7 @@ package struct Drill: Sendable {
                 try await fault(cluster, recorder)
                 try await cluster.recover()
                 recorder.note(
-                    Localized(en: "all nodes are ready, and each is sent a forced refresh", zh: "所有节点就绪，同时向每个节点下发强制刷新")
+                    Localized(en: "all nodes ready; forcing a refresh on each", zh: "所有节点就绪，同时向每个节点下发强制刷新")
                 )
                 try await forceRefreshOnAllNodes(of: cluster)
             }
@@ -79,7 +79,9 @@ package struct Drill: Sendable {
         return plan
     }
 
-    /// If two nodes both believed that they were the leader, this would make their calls overlap.
+    /// Forces a refresh on all nodes concurrently.
+    ///
+    /// If two nodes are both acting as leader, their calls will overlap.
     private func forceRefreshOnAllNodes(of cluster: Cluster) async throws {
         let app = Self.controlApp
         let old = cluster.wechat.token(of: app)

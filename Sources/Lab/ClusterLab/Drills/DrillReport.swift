@@ -2,7 +2,9 @@ import Basics
 import FoundationEssentials
 import Localization
 
-/// Renders drill results as a self-contained bilingual HTML page with a verdict, a table and each run's timeline.
+/// Renders drill results as a self-contained, bilingual HTML page.
+///
+/// The page has a summary, a results table and a timeline for each run.
 package struct DrillReport {
     private struct Column {
         let title: Localized
@@ -26,11 +28,11 @@ package struct DrillReport {
         return template.replacing("<!-- results -->", with: parts.joined(separator: "\n"))
     }
 
-    // MARK: The verdict
+    // MARK: Summary
 
     private var banner: String {
         guard !results.isEmpty else {
-            let placeholder = Localized(en: "No drill has finished", zh: "还没有演练完成")
+            let placeholder = Localized(en: "No drills completed yet", zh: "还没有演练完成")
             return "<article class='warning'><h1>\(placeholder.html)</h1></article>"
         }
 
@@ -178,7 +180,7 @@ package struct DrillReport {
 
     private func tokensCell(_ result: DrillResult) -> String {
         let rotations = Localized(
-            en: "rotations: \(result.overlaps) overlapping, \(result.needlessRotations) needless",
+            en: "rotations: \(result.overlaps) overlapping, \(result.needlessRotations) unnecessary",
             zh: "刷新重叠 \(result.overlaps) 次，多余 \(result.needlessRotations) 次"
         )
         let isCritical = result.overlaps > 0 || result.needlessRotations > 0

@@ -1,7 +1,9 @@
 import Basics
 import Localization
 
-/// The results of all runs of one drill, where counts are totals and times are the worst case.
+/// The combined results from all runs of a drill.
+///
+/// Counts are totals, and times are the worst case.
 package struct DrillResult: Sendable {
     let drill: Drill
     let runs: [Recording]
@@ -35,7 +37,9 @@ package struct DrillResult: Sendable {
     var takeovers: [Duration] { runs.compactMap(\.takeover) }
     var calls: Int { sum(of: \.gatewayCalls.count) }
     var repeatedCalls: Int { sum(of: \.repeatedCalls) }
-    /// The calls that WeChat executed but that got no response, which is why such calls must not be retried.
+    /// The number of calls that WeChat executed even though the caller got no response.
+    ///
+    /// Retrying these would have executed them twice.
     var executedWithoutResponse: Int {
         sum { run in run.gatewayCalls.count { $0.outcome == .noResponse && $0.deliveries > 0 } }
     }
@@ -68,7 +72,7 @@ extension DrillResult {
     ]
     private static let nameColumnWidth = 23
 
-    /// The heading row of the table for a terminal.
+    /// The header row for terminal output.
     package static var tableHeading: String { align(columns) }
 
     /// This drill's row of the table, plus one line for each violation.
@@ -134,7 +138,7 @@ extension DrillResult {
         let violations: [String]
     }
 
-    /// The figures as one line of JSON.
+    /// The statistics as one line of JSON.
     package var json: String {
         let document = Document(
             drill: drill.name,

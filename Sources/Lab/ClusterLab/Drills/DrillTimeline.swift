@@ -1,7 +1,7 @@
 import Basics
 import Localization
 
-/// A chart of one run, with a lane for each kind of event, note numbers above and seconds below.
+/// A timeline chart for one run, with a lane for each kind of event.
 ///
 /// Only the lanes are SVG, so they can stretch to any width while the text around them keeps its size.
 struct DrillTimeline {
@@ -11,7 +11,7 @@ struct DrillTimeline {
     }
 
     private struct Lane {
-        /// A CSS class of report.html.
+        /// A CSS class defined in report.html.
         enum Style: String {
             case plain, healthy, warning, critical
         }
@@ -76,7 +76,7 @@ struct DrillTimeline {
         [
             callLane(Localized(en: "successful calls", zh: "调用成功"), .healthy) { $0.outcome == .succeeded },
             callLane(Localized(en: "not sent", zh: "调用未发出"), .warning) { $0.outcome == .notSent },
-            callLane(Localized(en: "WeChat's errors", zh: "微信返回错误"), .warning) { $0.outcome == .rejectedByWeChat },
+            callLane(Localized(en: "WeChat errors", zh: "微信返回错误"), .warning) { $0.outcome == .rejectedByWeChat },
             callLane(Localized(en: "no response", zh: "调用无响应"), .warning) { $0.outcome == .noResponse },
             callLane(Localized(en: "executed twice", zh: "重复执行"), .critical, where: \.wasRepeated),
         ]

@@ -1,8 +1,8 @@
 import CurlClient
 
-/// One message that a drill sent through the gateway, with what the caller was told and what WeChat actually did.
+/// A message sent through the gateway during a drill, with its reported and actual outcome.
 struct GatewayCall {
-    /// What the caller could tell from the response (see the table of errors in `docs/gateway.md`).
+    /// The outcome as seen by the caller (see the error table in `docs/gateway.md`).
     enum Outcome: CaseIterable {
         case succeeded
         /// A node or the balancer rejected the call before sending it, so it is safe to retry.

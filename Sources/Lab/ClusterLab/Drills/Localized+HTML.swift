@@ -1,7 +1,9 @@
 import Localization
 
 extension Localized {
-    /// The escaped phrase in both languages, of which report.html shows one.
+    /// The HTML-escaped text in both languages.
+    ///
+    /// The stylesheet in report.html hides one of them.
     var html: String {
         "<span lang='en'>\(escaped(in: .english))</span><span lang='zh'>\(escaped(in: .chinese))</span>"
     }

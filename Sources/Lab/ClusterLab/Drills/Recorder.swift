@@ -36,7 +36,7 @@ package final class Recorder: Sendable {
     private let recording = Mutex(Recording())
     private let isFinished = Atomic(false)
 
-    /// Reads all apps in turn while `body` runs, and for half a second before and after.
+    /// Reads each app's token in turn while `body` runs, and for half a second before and after.
     ///
     /// Reads and calls go through the first balancer, or to all nodes if there is none. If `body` throws, the error
     /// becomes part of the recording. With `samplesRoles`, each node's role is polled ten times a second for the
@@ -91,7 +91,9 @@ package final class Recorder: Sendable {
         recording.withLock { $0.notes.append(Recording.Note(time: now, text: text)) }
     }
 
-    /// Adds a note for `event` and times `body`, which must return once there is a leader again.
+    /// Adds `event` to the timeline and measures how long `body` takes.
+    ///
+    /// `body` must return as soon as there is a leader again.
     func timeTakeover(after event: Localized, _ body: () async throws -> Void) async throws {
         note(event)
         let start = now
@@ -163,7 +165,9 @@ package final class Recorder: Sendable {
         }
     }
 
-    /// Consecutive numbers cycle through all apps, and then move on to the next node if there is no balancer.
+    /// Reads one token, using `number` to cycle through the apps.
+    ///
+    /// If there is no balancer, each cycle goes to the next node.
     private func read(_ number: Int) async {
         let apps = cluster.plan.apps
         let app = apps[number % apps.count].id
@@ -190,7 +194,7 @@ package final class Recorder: Sendable {
         }
     }
 
-    /// Sends a message with a unique text exactly once, whatever the outcome.
+    /// Sends a unique message, without retrying.
     private func sendMessage(_ number: Int, of app: String) async {
         var client = client(inRound: number)
         client.key = cluster.plan.callerKey

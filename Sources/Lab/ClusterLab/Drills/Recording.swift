@@ -1,7 +1,7 @@
 import Basics
 package import Localization
 
-/// What callers and WeChat observed of a cluster under load.
+/// A cluster's behavior under load, as seen by callers and by WeChat.
 ///
 /// Times are relative to the start of the load.
 package struct Recording: Sendable {
@@ -45,7 +45,9 @@ package struct Recording: Sendable {
         let text: Localized
     }
 
-    /// How long the load ran, although requests still in flight at that point end later.
+    /// How long the load ran.
+    ///
+    /// In-flight requests may finish after this.
     var length = Duration.zero
     /// The reads in order of completion.
     var reads: [Read] = []
@@ -60,7 +62,7 @@ package struct Recording: Sendable {
     /// Why the run was aborted.
     var error: String?
 
-    /// The number of reads that returned no token within 10 seconds (30 if the plan is patient).
+    /// The number of reads that returned no token within 10 seconds (30 with long timeouts).
     var failedReads: Int { reads.count(where: \.hasFailed) }
 
     /// The number of gateway calls that WeChat executed more than once.
@@ -80,12 +82,12 @@ package struct Recording: Sendable {
         return longest
     }
 
-    /// Returns how many reads of this app returned a token that WeChat no longer accepted.
+    /// Returns how many reads for this app returned an invalid token.
     package func deadReads(of app: String) -> Int {
         reads.count { $0.app == app && $0.isDead }
     }
 
-    /// Returns the violated guarantees that apply under every fault, given the expected number of rotations.
+    /// Checks the guarantees common to all drills, and returns any violations.
     package func violations(expectedRotations: Int = 0, maxDeadTime: Duration = .seconds(5)) -> [Localized] {
         var violations: [Localized] = []
         if let error {
@@ -97,9 +99,9 @@ package struct Recording: Sendable {
         if overlaps > 0 {
             violations.append(Localized(en: "overlapping calls: \(overlaps)", zh: "刷新请求重叠了 \(overlaps) 次"))
         }
-        let needless = rotations - expectedRotations
-        if needless > 0 {
-            violations.append(Localized(en: "needless rotations: \(needless)", zh: "多刷新了 \(needless) 次 token"))
+        let extra = rotations - expectedRotations
+        if extra > 0 {
+            violations.append(Localized(en: "unnecessary rotations: \(extra)", zh: "多刷新了 \(extra) 次 token"))
         }
         return violations
     }
@@ -124,7 +126,9 @@ package struct Recording: Sendable {
         return violations
     }
 
-    /// A fault may leave some calls without a response, so that is not a violation.
+    /// Gateway call violations.
+    ///
+    /// A missing response is expected during a fault, so it does not count.
     private var callViolations: [Localized] {
         var violations: [Localized] = []
         if !gatewayCalls.isEmpty, !gatewayCalls.contains(where: { $0.outcome == .succeeded }) {

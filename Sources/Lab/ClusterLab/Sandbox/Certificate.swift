@@ -5,7 +5,9 @@ package struct Certificate: Sendable {
     package let path: String
     package let keyPath: String
 
-    /// Creates a certificate with `openssl`, which is self-signed unless `authority` is given.
+    /// Creates a certificate with `openssl`.
+    ///
+    /// The certificate is self-signed unless you pass an `authority`.
     ///
     /// `names` is the `subjectAltName`, and `name` is both the common name and the file name. `isExpired` creates a
     /// self-signed certificate that expired a day ago.

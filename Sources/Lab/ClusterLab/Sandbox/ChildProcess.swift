@@ -3,7 +3,9 @@ import Subprocess
 import Synchronization
 import SystemPackage
 
-/// A child process that is killed along with its own children when this process dies, even from `kill -9`.
+/// A child process that cannot outlive its parent.
+///
+/// It and its descendants are killed when the parent exits, even on `kill -9`.
 package final class ChildProcess: Sendable {
     package enum Ending: Equatable, Sendable {
         case exited(Int32)
@@ -97,7 +99,7 @@ package final class ChildProcess: Sendable {
             let ending = ending
             if try await condition() { return true }
             if let ending {
-                throw LabError("expected that \(expectation), but it \(ending):\n\(lastOutput)")
+                throw LabError("process \(ending) while waiting until \(expectation):\n\(lastOutput)")
             }
             return false
         }

@@ -1,6 +1,8 @@
 /// The result of running a program to completion.
 package struct ProcessResult: Sendable {
-    /// A script that redirects to files and then execs the program, because a `ChildProcess` has no input and only one log.
+    /// A script that redirects standard input and standard error to files, then execs the program.
+    ///
+    /// `ChildProcess` alone supports neither input nor a separate error stream.
     ///
     /// `$0` is the folder for those files, `$1` is the working directory, and the rest is the command.
     private static let launcher = """

@@ -2,7 +2,9 @@ import FoundationEssentials
 
 /// Locates executables.
 package enum Program {
-    /// The folder of the running program, then `PATH`, then the folders where Debian installs HAProxy and nginx.
+    /// The directories to search: this executable's directory, `PATH`, and the `sbin` directories.
+    ///
+    /// Debian installs HAProxy and nginx in `/usr/sbin`.
     package static let searchPath: String = {
         let ownPath = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "/"
         let ownFolder = URL(filePath: ownPath).deletingLastPathComponent().path
@@ -12,8 +14,8 @@ package enum Program {
 
     /// Returns the path of a program, or throws if it is not installed.
     ///
-    /// `wxkeeper` resolves to the one from the same build, unless `WXKEEPER_PROGRAM` gives the absolute path of
-    /// another.
+    /// `wxkeeper` resolves to the executable from the same build. Set `WXKEEPER_PROGRAM` to an absolute path to
+    /// override this.
     package static func find(_ name: String) throws -> String {
         let candidates: [String]
         if name.contains("/") {

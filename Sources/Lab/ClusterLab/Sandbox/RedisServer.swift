@@ -10,7 +10,9 @@ package final class RedisServer: Sendable {
     private let sandbox: Sandbox
     private let latestProcess = Mutex<ChildProcess?>(nil)
 
-    /// Starts a server with extra command-line `arguments`, and with `settings` as lines of its configuration file.
+    /// Starts a server.
+    ///
+    /// `arguments` are appended to the command line, and `settings` to the configuration file.
     package init(
         _ arguments: [String] = [],
         settings: [String] = [],

@@ -61,7 +61,7 @@ package final class Sandbox: Sendable {
         onTearDown { close(socket) }
 
         var isOn: Int32 = 1
-        // SAFETY: The length is that of `isOn`, which `setsockopt` only reads during the call.
+        // SAFETY: The length matches `isOn`, and `setsockopt` only reads it during the call.
         unsafe setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size))
 
         var address = sockaddr_in()

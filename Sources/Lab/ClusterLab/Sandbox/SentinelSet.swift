@@ -9,7 +9,7 @@ package struct SentinelSet: Sendable {
     /// The master's name in Sentinel.
     package static let name = "mymaster"
 
-    /// The Redis servers, of which the first starts as the master.
+    /// The Redis servers, starting with the initial master.
     package private(set) var servers: [RedisServer]
     package private(set) var sentinels: [RedisServer] = []
 

@@ -2,7 +2,7 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// A TCP relay on the loopback interface that can be cut like a cable, silently dropping bytes in both directions.
+/// A loopback TCP relay that can simulate a network partition by silently dropping traffic.
 ///
 /// It has no backpressure, so do not use it for large bodies.
 package final class TCPRelay: Sendable {
@@ -37,7 +37,7 @@ package final class TCPRelay: Sendable {
         isCutNow.store(true, ordering: .sequentiallyConsistent)
     }
 
-    /// Ends a cut, and closes the connections that may have lost bytes during it.
+    /// Resumes forwarding, and closes existing connections because they may have lost data.
     package func heal() {
         guard isCut else { return }
         isCutNow.store(false, ordering: .sequentiallyConsistent)
@@ -60,7 +60,7 @@ package final class TCPRelay: Sendable {
         }
     }
 
-    /// Forwards one channel's bytes, and its closing, to the other channel of the pair.
+    /// Forwards data and close events to the peer channel.
     private final class Forwarder: ChannelInboundHandler, Sendable {
         typealias InboundIn = ByteBuffer
 

@@ -13,7 +13,9 @@ package final class ChangeLoad: Sendable {
 
     private struct Acknowledged {
         var count = 0
-        /// The last acknowledged values, although a later value may be in effect if its response was lost.
+        /// The last acknowledged limits.
+        ///
+        /// A later value may be in effect if its response was lost.
         var limits: [Operator: Int] = [:]
         var validKeys: [Key] = []
         var revokedKeys: [Key] = []
@@ -45,7 +47,7 @@ package final class ChangeLoad: Sendable {
         let admin = cluster.front.using(key: cluster.plan.adminKey)
         let response = try await admin.send("PUT", "/admin/clients/\(Self.sharedClient)", json: #"{"apps":"all"}"#)
         guard response.status == 200 else {
-            throw LabError("adding a client got HTTP \(response.status): \(response.text)")
+            throw LabError("adding a client returned HTTP \(response.status): \(response.text)")
         }
     }
 
@@ -74,7 +76,7 @@ package final class ChangeLoad: Sendable {
 
     /// Describes each acknowledged change that has not taken effect on some node.
     ///
-    /// All nodes must be running. It throws unless they list the same clients within a minute.
+    /// All nodes must be running. Throws if their client lists do not converge within a minute.
     package func lostChanges() async throws -> [String] {
         let expected = acknowledged.withLock { $0 }
         let shared = try await commonListing().clients.first { $0.id == Self.sharedClient }
@@ -89,16 +91,16 @@ package final class ChangeLoad: Sendable {
         }
         for node in cluster.nodes {
             for key in expected.validKeys where try await isRejected(key, by: node) {
-                losses.append("node \(node.name) rejects the key of \(key.client)")
+                losses.append("node \(node.name) rejects the key for \(key.client)")
             }
             for key in expected.revokedKeys where try await !isRejected(key, by: node) {
-                losses.append("node \(node.name) accepts a revoked key of \(key.client)")
+                losses.append("node \(node.name) accepts a revoked key for \(key.client)")
             }
         }
         return losses
     }
 
-    /// Returns nil unless the change was acknowledged.
+    /// Sends a change, and returns nil if it is not acknowledged.
     private func change(_ method: String, _ path: String, _ json: String = "") async -> CurlResponse? {
         let server = cluster.fronts.first ?? cluster.nodes[Int.random(in: cluster.nodes.indices)].http
         let response = try? await server.using(key: cluster.plan.adminKey)

@@ -2,7 +2,7 @@ import FoundationEssentials
 
 /// Applies a storm's faults to a cluster's Redis, with or without Sentinel.
 ///
-/// It does not refer to any key by name, so it also covers the keys of future features.
+/// No key names are hardcoded, so keys added by new features are covered automatically.
 struct RedisFaults {
     /// A script may exceed `maxmemory` once it has started writing, so Redis stays full whatever the nodes delete.
     private static let fillScript = "for i = 1, 20 do redis.call('SETRANGE', 'foreign:' .. i, 1048575, 'x') end"
@@ -40,16 +40,16 @@ struct RedisFaults {
         case .free:
             try await setMaxMemory("0")
             try await runOnMaster("EVAL", Self.freeScript, "0")
-            return "has free memory again"
+            return "memory freed"
         case .deleteKey(let choice):
             return try await deleteKey(choice)
         case .killMaster:
             killedMaster = try await master
             await killedMaster?.stop()
-            return "SIGKILL for the master"
+            return "master killed with SIGKILL"
         case .restartOldMaster:
             try await killedMaster?.start()
-            return "the old master is started"
+            return "old master restarted"
         case .manualFailover:
             try await eventually("Sentinel accepts the failover", every: .milliseconds(500)) {
                 try await cluster.sentinel?.sentinels[0].run("SENTINEL", "FAILOVER", SentinelSet.name) == "OK"
@@ -91,7 +91,7 @@ struct RedisFaults {
         return try await Data(contentsOf: URL(filePath: master.dumpFile))
     }
 
-    /// Gives the replicas the same data, or a failover could undo the fault.
+    /// Restarts all servers with the same data, so that a failover cannot undo the fault.
     private func restart(_ contents: StormSchedule.Contents) async throws {
         let data: Data? =
             switch contents {

@@ -2,15 +2,15 @@ import FoundationEssentials
 import KeeperCore
 import WeChatSimulator
 
-/// Runs every kind of load at once on a private cluster, under the faults of a ``StormSchedule``.
+/// Runs every kind of load against a temporary cluster while injecting faults from a ``StormSchedule``.
 package struct StormDrill: Sendable {
     package static let name = "storm"
     package static let summary =
-        "Concurrent reads, calls, pushes and changes under random faults. Not included in `all`."
-    /// Lower than in the other drills, so that several storms of debug builds can share two cores.
+        "Concurrent reads, calls, pushes and changes under random faults. Not included in 'all'."
+    /// Lower than in the other drills, so that several storms can share two cores even in a debug build.
     package static let defaultReadsPerSecond = 10
 
-    /// Allows for a backlog, plus two of the one-minute timeouts after which an unacknowledged event is pulled again.
+    /// Allows time to drain a backlog, plus two one-minute redelivery timeouts.
     private static let deliveryTimeout = Duration.seconds(180)
 
     let seed: UInt64
@@ -18,7 +18,7 @@ package struct StormDrill: Sendable {
     let hasSentinel: Bool
     private let options: Drill.Options
 
-    /// Describes a storm that starts new rounds of faults until `duration` has passed.
+    /// Creates a storm that keeps starting new rounds of faults until `duration` has elapsed.
     package init(seed: UInt64, duration: Duration, hasSentinel: Bool, options: Drill.Options) {
         self.seed = seed
         self.duration = duration
@@ -91,7 +91,9 @@ package struct StormDrill: Sendable {
         return plan
     }
 
-    /// Sends two pushes a second, duplicating every fourth concurrently and retrying those that time out.
+    /// Sends two pushes per second, with retries on timeout.
+    ///
+    /// Every fourth push is sent twice concurrently.
     private func pushLoad(to callbacks: CallbackLoad) -> Recorder.Load {
         Recorder.Load(period: .milliseconds(500), maxConcurrent: 64) { number in
             try? await callbacks.pushOne(SimulatedPusher.Options { $0.overlaps = number.isMultiple(of: 4) })

@@ -19,7 +19,7 @@ struct StormFaults {
     mutating func apply(_ round: [StormSchedule.Step], _ recorder: Recorder) async throws {
         let leader = try await cluster.leader()
         let nodesByRank = [leader] + cluster.nodes.filter { $0 !== leader }
-        recorder.note(Localized(verbatim: "new round, node \(leader.name) leads"))
+        recorder.note(Localized(verbatim: "new round, node \(leader.name) is the leader"))
 
         try await withThrowingDiscardingTaskGroup { requests in
             var previousOffset = Duration.zero
@@ -32,7 +32,7 @@ struct StormFaults {
                 switch step.action {
                 case .rotate(let app):
                     let hasArrived = await startRotation(of: app, in: &requests)
-                    note = "forced refresh of \(app): \(hasArrived ? "WeChat is working on it" : "no call so far")"
+                    note = "forced refresh of \(app): \(hasArrived ? "call in flight" : "no call yet")"
                 case .node(let rank, let action):
                     try await apply(action, to: nodesByRank[rank])
                     note = "node \(nodesByRank[rank].name): \(action.rawValue)"
@@ -72,20 +72,22 @@ struct StormFaults {
         }
     }
 
-    /// `recover()` also waits for this, but it polls so often that it would exceed the storm's own load.
+    /// Waits until all nodes serve the newest tokens.
+    ///
+    /// `recover()` does this too, but its polling would generate more load than the storm itself.
     private func waitForNewestTokens() async throws {
         for app in cluster.plan.apps {
-            try await eventually("all nodes serve the newest token of \(app.id)", every: .milliseconds(500)) {
+            try await eventually("all nodes serve the newest token for \(app.id)", every: .milliseconds(500)) {
                 let served = await cluster.nodes.concurrentMap { await $0.http.token(of: app.id) }
                 return served.allSatisfy { $0 == cluster.wechat.token(of: app.id) }
             }
         }
     }
 
-    /// Forces a refresh on every node, and returns whether a call reached WeChat, which then delays it.
+    /// Forces a refresh on every node, and returns whether a call reached WeChat.
     ///
-    /// Waiting for the call also keeps the next step from freezing the leader between announcing the call and sending
-    /// it.
+    /// The simulator delays the call to keep it in flight. Waiting for it to arrive ensures that the next step cannot
+    /// freeze the leader between announcing the call and sending it.
     private func startRotation(
         of app: String,
         in requests: inout ThrowingDiscardingTaskGroup<any Error>

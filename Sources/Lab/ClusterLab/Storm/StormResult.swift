@@ -2,7 +2,7 @@ import Basics
 import FoundationEssentials
 import Localization
 
-/// The figures for one storm, and the guarantees that were violated.
+/// The statistics and violations from one storm.
 package struct StormResult: Sendable {
     private struct Document: Encodable {
         let drill = StormDrill.name
@@ -26,15 +26,20 @@ package struct StormResult: Sendable {
 
     /// A longer list would bury the other findings.
     private static let maxExamples = 10
-    /// Catches a loop that would exhaust the daily quota, since refreshes, renewals and repairs need only about six.
+    /// A limit that catches runaway rotation loops.
+    ///
+    /// Forced refreshes, renewals and recovery together need only about six rotations a minute.
     private static let maxRotationsPerMinute = 15
 
     let storm: StormDrill
-    /// When the load started, for matching a step to the nodes' logs.
+    /// When the load started.
+    ///
+    /// Use this to correlate steps with the node logs.
     var start = Date.now
     var recording = Recording()
-    /// The number of acknowledged pushes, followed by how many of them got the subscriber's reply.
+    /// The number of acknowledged pushes.
     var pushes = 0
+    /// The number of acknowledged pushes that got a reply.
     var replies = 0
     /// For each subscriber, how many acknowledged events never arrived.
     var lostEvents: [String: Int] = [:]
@@ -49,7 +54,9 @@ package struct StormResult: Sendable {
 
     package var hasPassed: Bool { violations.isEmpty }
 
-    /// The figures for a terminal, plus the violations and the fault schedule if the storm failed.
+    /// A plain-text summary.
+    ///
+    /// If the storm failed, it also lists the violations and the fault schedule.
     package var text: String {
         let status = hasPassed ? "ok" : "FAILED"
         let sentinel = storm.hasSentinel ? " --sentinel" : ""
@@ -58,11 +65,11 @@ package struct StormResult: Sendable {
                 reads      \(recording.reads.count), \(recording.failedReads) failed, \
             dead token for \(recording.deadTime.millisecondsText)
                 rotations  \(recording.rotations), \(recording.overlaps) overlapped
-                calls      \(callsSucceeded) of \(recording.gatewayCalls.count) done, \
+                calls      \(callsSucceeded) of \(recording.gatewayCalls.count) succeeded, \
             \(recording.repeatedCalls) sent twice
                 pushes     \(pushes) acknowledged, \(replies) with a reply
                 events     \(lostEventCount) lost, \(repeatedEvents) repeated, \
-            at \(CallbackLoad.Subscriber.allCases.count) subscribers together
+            across \(CallbackLoad.Subscriber.allCases.count) subscribers
                 changes    \(changes) acknowledged, \(lostChanges.count) lost
             """
         guard !hasPassed else { return summary }
@@ -76,7 +83,7 @@ package struct StormResult: Sendable {
             """
     }
 
-    /// The figures as one line of JSON, which always includes the schedule.
+    /// The statistics and fault schedule as one line of JSON.
     package var json: String {
         let document = Document(
             seed: storm.seed,
@@ -127,11 +134,11 @@ package struct StormResult: Sendable {
     private var timeline: [String] {
         var notes = recording.notes
         for read in recording.reads.filter(\.hasFailed).prefix(Self.maxExamples) {
-            notes.append(Recording.Note(time: read.end, text: Localized(verbatim: "! a read of \(read.app) failed")))
+            notes.append(Recording.Note(time: read.end, text: Localized(verbatim: "! a read for \(read.app) failed")))
         }
         var deadTokens: Set<String?> = []
         for read in recording.reads where read.isDead && deadTokens.insert(read.token).inserted {
-            notes.append(Recording.Note(time: read.end, text: Localized(verbatim: "! a dead token of \(read.app)")))
+            notes.append(Recording.Note(time: read.end, text: Localized(verbatim: "! a dead token for \(read.app)")))
         }
 
         return notes.sorted { $0.time < $1.time }.map { note in

@@ -1,6 +1,6 @@
 import KeeperCore
 
-/// The faults of a storm, as an endless series of rounds that depends only on the seed.
+/// Generates a deterministic, endless series of fault rounds from a seed.
 ///
 /// A round has one Redis fault and one or two node faults, which overlap randomly and are all repaired before the round
 /// ends. Subscribers can stay down for several rounds. docs/drill.md explains which faults are never combined, and why.
@@ -38,7 +38,7 @@ package struct StormSchedule: Sendable {
         case flush
         case fill
         case free
-        /// Deletes one of the cluster's keys, which `choice` selects from those that exist at that moment.
+        /// Deletes one of the cluster's keys, using `choice` as an index into the current key list.
         case deleteKey(choice: Int)
         case killMaster
         case restartOldMaster
@@ -61,13 +61,15 @@ package struct StormSchedule: Sendable {
     static let classicApps = ["wxclassic1", "wxclassic2"]
     static let stableApp = "wxstable"
 
-    /// Gives the balancer time to notice one failed node before the next, or a read could use all its retries on them.
+    /// The minimum time between node faults.
+    ///
+    /// The balancer must detect one failure before the next, or a read could exhaust its retries on failed nodes.
     package static let minNodeFaultSpacing = Duration.seconds(4)
 
     private var random: SplitMix64
     private let hasSentinel: Bool
     private var roundCount = 0
-    /// Redis faults are dealt like cards, so that each occurs once before any is repeated.
+    /// Redis faults are drawn without replacement, so each occurs before any is repeated.
     private var deck: [RedisFault] = []
     private var stoppedSubscribers: Set<CallbackLoad.Subscriber> = []
 

@@ -1,6 +1,8 @@
 import KeeperCore
 
-/// A node's request to Redis, WeChat or another node, which ends with exactly one event: a response or a timeout.
+/// An in-flight request to Redis, WeChat or another node.
+///
+/// It produces exactly one event: a response or a timeout.
 final class PendingRequest<Response> {
     /// When the node gives up, in true time.
     let deadline: Double
@@ -11,7 +13,9 @@ final class PendingRequest<Response> {
     private let makeEvent: (Response?) -> Event
     private var hasEnded = false
 
-    /// Starts a request, and calls `makeEvent` with nil if no response arrives within `limit` seconds.
+    /// Starts a request.
+    ///
+    /// If no response arrives within `limit` seconds, `makeEvent` is called with nil.
     init(from node: SimulatedNode, within limit: Double, makeEvent: @escaping (Response?) -> Event) {
         self.node = node
         self.makeEvent = makeEvent

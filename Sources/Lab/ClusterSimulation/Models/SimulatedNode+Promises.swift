@@ -1,8 +1,10 @@
 import KeeperCore
 
-// Checks the guarantees that every node gives its callers against WeChat's actual state.
+// Invariant checks that compare what a node serves with WeChat's actual state.
 extension SimulatedNode {
-    /// Checks a response, which was due at `deadline` in true time unless the process was frozen then.
+    /// Checks that a response is correct and on time.
+    ///
+    /// `deadline` is in true time, and is extended if the process is frozen.
     func check(_ response: RefreshResponse, to request: RefreshRequest, deadline: Double) {
         world.expect(world.now < max(deadline, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
 
@@ -39,10 +41,10 @@ extension SimulatedNode {
     func checkOwner(of state: CredentialState) {
         guard !state.id.isTicket, let credential = state.credential, now < credential.expiresAt else { return }
         let owner = snapshot.owner(of: credential.fingerprint, overlap: schedule.overlap, at: now)
-        world.expect(owner == state.id.app, "\(name) does not recognize its token of \(state.id)")
+        world.expect(owner == state.id.app, "\(name) does not recognize its token for \(state.id)")
     }
 
-    /// Without versions, only WeChat knows which of two credentials is older.
+    /// Compares two credentials by WeChat's issue order, since provisional credentials have no version.
     private func checkIssueOrder(_ new: CredentialState, after old: CredentialState) {
         guard let previous = old.credential, let next = new.credential, now < previous.expiresAt else { return }
         // Versions come from Redis's clock, so after it is set back an old record can outrank the leader's result.

@@ -1,7 +1,7 @@
 import Basics
 import KeeperCore
 
-/// A simulated machine with its own clock, which acts as the shell around `Node`.
+/// A simulated machine that hosts a `Node` and has its own clock.
 final class SimulatedNode {
     let name: NodeName
     let schedule: Schedule
@@ -24,9 +24,11 @@ final class SimulatedNode {
     var hasWrongSecret = false
 
     private(set) var isRunning = false
-    /// Counts starts and kills, so that nothing meant for one process reaches the next.
+    /// Incremented on every start and kill, so that events for an old process are dropped.
     private(set) var generation = 0
-    /// The state that the process has published, which has no credentials while the node is down.
+    /// The last published state.
+    ///
+    /// It contains no credentials while the node is down.
     private(set) var snapshot: Snapshot
 
     private let clockRate: Double
@@ -55,8 +57,9 @@ final class SimulatedNode {
     var canReachPeers: Bool { world.now >= max(isolatedUntil, peersUnreachableUntil) }
     var health: NodeHealth { snapshot.health(at: now) }
 
-    /// Whether the node has fully recovered: it is ready, serves WeChat's newest credentials and has no waiting
-    /// callers.
+    /// Whether the node has fully recovered.
+    ///
+    /// It must be ready, serve WeChat's newest credentials, and have no pending requests.
     var isHealthy: Bool {
         guard isRunning, callers.isEmpty else { return false }
         guard credentials.allSatisfy({ snapshot.credentials[$0.id] != nil }) else { return false }
@@ -119,7 +122,9 @@ final class SimulatedNode {
         return Node(me: me, apps: credentials.apps, schedule: schedule, seed: seed) { Fingerprint($0.secret) }
     }
 
-    /// Runs `work` after `delay` in the current process (or that of `generation`), waiting out any freeze.
+    /// Runs `work` after `delay`, or later if the process is frozen.
+    ///
+    /// The work is dropped if the current process (or the one identified by `generation`) has exited.
     func after(_ delay: Double, generation: Int? = nil, _ work: @escaping () -> Void) {
         let generation = generation ?? self.generation
         world.after(delay) { [self] in
@@ -139,7 +144,9 @@ final class SimulatedNode {
         after(delay) { self.handle(event) }
     }
 
-    /// Sends a caller's request, without calling `receive` if the process dies first.
+    /// Sends a caller's refresh request.
+    ///
+    /// If the process dies first, `receive` is never called.
     func requestRefresh(
         _ request: RefreshRequest,
         isForwarded: Bool = false,
@@ -195,7 +202,7 @@ final class SimulatedNode {
             send(command)
         case .call(let call):
             let isAllowed = !call.kind.rotates || announced == call.credentialID
-            world.expect(isAllowed, "\(name) rotates \(call.credentialID) without Redis")
+            world.expect(isAllowed, "\(name) rotated \(call.credentialID) without Redis")
             after(world.between(0.005, 0.1)) { self.make(call) }
         case .probe(let probe):
             after(world.between(0.01, 0.2)) { self.make(probe) }
@@ -284,7 +291,7 @@ final class SimulatedNode {
 }
 
 extension Event {
-    /// The credential whose `begin` succeeded, if this event reports that.
+    /// The announced credential, if this event is a successful reply to `begin`.
     fileprivate var confirmedAnnouncement: CredentialID? {
         guard case .replied(.begin(let begin), .success(let reply)) = self else { return nil }
         return reply.writtenRecord?.call == begin.call ? begin.credentialID : nil

@@ -8,14 +8,16 @@ struct SimulatedRedis {
 
     /// The data that the replica has received.
     var replica = MemoryStore(server: 1)
-    /// How long a write takes to reach the replica, or nil without Sentinel.
+    /// The replication lag, or nil if Sentinel is not used.
     var replicaLag: Double?
     /// A former master that still serves `oldMasterClients`.
     var oldMaster = MemoryStore(server: 0)
     var oldMasterClients: [NodeName] = []
 
     var downUntil = 0.0
-    /// Whether Redis is in a long outage, which no other fault ends.
+    /// Whether Redis is in a long outage.
+    ///
+    /// Other faults, such as a restart, do not end the outage.
     var isOffline = false
     var slowUntil = 0.0
     /// How far the Redis clock is ahead of true time.
@@ -76,7 +78,7 @@ extension World {
         guard let stored = record.credential, stored.tokenType == .classic else { return }
 
         let isMarked = record.call != nil || record.isInDoubt
-        expect(isMarked || stored.token == weChat.newest(id), "the record of \(id) hides a lost rotation")
+        expect(isMarked || stored.token == weChat.newest(id), "the record for \(id) hides a lost rotation")
     }
 
     private func receive(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {

@@ -1,7 +1,9 @@
 import Basics
 import KeeperCore
 
-/// The strictest model of WeChat, in which only the newest token works, plus the previous one for `overlap`.
+/// A worst-case model of WeChat.
+///
+/// Only the newest token is valid, except that the previous one keeps working for `overlap` seconds.
 struct WeChatModel {
     private struct Issued {
         var expiry: Double
@@ -9,7 +11,7 @@ struct WeChatModel {
         var validUntil: Double
     }
 
-    /// The tokens of one credential that may still work, as indices into `issued`.
+    /// A credential's two most recent tokens, as indices into `issued`.
     private struct Series {
         var newest: Int
         var previous: Int?
@@ -37,7 +39,7 @@ struct WeChatModel {
         self.overlap = overlap
     }
 
-    // MARK: Ground truth, which no node can see
+    // MARK: Ground truth (hidden from the nodes)
 
     func newest(_ id: CredentialID) -> Token? { series[id].map { Token(String($0.newest)) } }
 
@@ -109,8 +111,8 @@ extension World {
         let id = call.credentialID
         if call.kind.rotates {
             let other = weChat.callsInFlight.updateValue(node.name, forKey: id)
-            expect(other == nil, "calls of \(node.name) and \(other ?? node.name) for \(id) overlap")
-            expect(!expects.noRotation, "\(node.name) rotates \(id) needlessly")
+            expect(other == nil, "calls from \(node.name) and \(other ?? node.name) for \(id) overlap")
+            expect(!expects.noRotation, "\(node.name) rotated \(id) unnecessarily")
             onRotatingCall?()
         }
 

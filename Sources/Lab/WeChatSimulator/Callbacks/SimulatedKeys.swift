@@ -1,9 +1,9 @@
 import Basics
 import FoundationEssentials
 
-/// The keys of a callback, as configured in WeChat's console or in a program.
+/// Callback keys, as configured in WeChat's console or in a subscriber.
 ///
-/// This shares no code with the nodes, so that a bug in theirs cannot cancel itself out in tests.
+/// This deliberately shares no code with the nodes, so tests cannot pass because both sides have the same bug.
 package struct SimulatedKeys: Sendable {
     package var token: String
     /// Nil in plain mode.
@@ -33,7 +33,9 @@ package struct SimulatedKeys: Sendable {
         Crypto.sha1((parts + [token]).sorted().joined().utf8).hex
     }
 
-    /// Encrypts a message into the text for `Encrypt`, with `claimedLength` overriding the length field.
+    /// Encrypts a message for the `Encrypt` element.
+    ///
+    /// Pass `claimedLength` to override the length field.
     func encrypt(_ message: String, claimedLength: Int? = nil) -> String {
         let length = claimedLength ?? message.utf8.count
         var plain = Crypto.randomBytes(16) + [24, 16, 8, 0].map { UInt8(length >> $0 & 0xFF) }
@@ -43,7 +45,9 @@ package struct SimulatedKeys: Sendable {
         return Data(Crypto.encryptCBC(plain, key: key, iv: Array(key.prefix(16)))).base64EncodedString()
     }
 
-    /// Decrypts the message in an envelope, or returns nil unless the signature, key and receiver are correct.
+    /// Decrypts the message in an envelope.
+    ///
+    /// Returns nil if the signature, key or receiver is wrong.
     func decrypt(_ envelope: String, signature given: String?, timestamp: String?, nonce: String?) -> String? {
         guard let text = envelope.callbackField("Encrypt"), let timestamp, let nonce else { return nil }
         guard given == signature(timestamp, nonce, text), let encrypted = Data(base64Encoded: text) else { return nil }
@@ -65,7 +69,7 @@ package struct SimulatedKeys: Sendable {
             """
     }
 
-    /// Decrypts a reply, or returns nil if WeChat would fail to.
+    /// Decrypts a reply, or returns nil if WeChat would reject it.
     func decryptReply(_ body: String) -> String? {
         decrypt(
             body,
@@ -79,7 +83,7 @@ package struct SimulatedKeys: Sendable {
 }
 
 extension String {
-    /// Returns the text of the first element or member with this name in a callback's simple XML or JSON.
+    /// Returns the value of the first XML element or JSON field with the given name.
     package func callbackField(_ name: String) -> String? {
         if hasPrefix("{") {
             return JSON.fields(utf8)?.first { $0.name == name }?.value

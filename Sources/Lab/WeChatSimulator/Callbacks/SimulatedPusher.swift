@@ -3,7 +3,9 @@ import CurlClient
 import FoundationEssentials
 import Synchronization
 
-/// Pushes messages to a callback URL as WeChat does, waiting five seconds and retrying only after a timeout.
+/// Pushes messages to a callback URL as WeChat does.
+///
+/// Each attempt waits five seconds, and only timeouts are retried.
 ///
 /// Where the documentation is silent or disagrees with developers' reports, `Options` selects the behavior.
 package final class SimulatedPusher: Sendable {
@@ -19,8 +21,9 @@ package final class SimulatedPusher: Sendable {
         /// Whether the envelope also has the message's fields in plaintext.
         package var isCompatible = false
         package var isWeCom = false
-        /// How many consecutive failures pause pushing for a minute (MarkFail), where WeChat's real threshold is
-        /// unknown.
+        /// The number of consecutive failures that pauses pushes for a minute (MarkFail).
+        ///
+        /// WeChat's real threshold is unknown.
         package var failuresBeforePause: Int?
         package var flaw: Flaw?
 
@@ -75,7 +78,9 @@ package final class SimulatedPusher: Sendable {
         self.caFile = caFile
     }
 
-    /// Builds a user's text message, where two with the same sender and time differ only in their text.
+    /// Builds a text message from a user.
+    ///
+    /// `MsgId` is derived from `time`, so it is not unique.
     package static func text(_ content: String, from sender: String = "user", at time: Int = 1_800_000_000) -> String {
         """
         <xml><ToUserName><![CDATA[gh_account]]></ToUserName><FromUserName><![CDATA[\(sender)]]></FromUserName>\
@@ -92,7 +97,9 @@ package final class SimulatedPusher: Sendable {
         """
     }
 
-    /// Pushes an XML or JSON message, and throws only if the URL is malformed.
+    /// Pushes an XML or JSON message.
+    ///
+    /// Throws only if the URL is malformed.
     @discardableResult
     package func push(_ message: String, _ options: Options = Options()) async throws -> Outcome {
         guard failures.withLock({ $0.pausedUntil <= .now }) else { return .timedOut }
@@ -124,7 +131,9 @@ package final class SimulatedPusher: Sendable {
         }
     }
 
-    /// Sends one attempt, which takes the full timeout even if the connection fails.
+    /// Makes one attempt.
+    ///
+    /// If the connection fails, this still waits out the timeout.
     private func send(_ request: CurlRequest, _ options: Options) async -> Outcome {
         let deadline = ContinuousClock.now + options.timeout
         guard let response = try? await Self.curl.send(request, before: deadline) else {

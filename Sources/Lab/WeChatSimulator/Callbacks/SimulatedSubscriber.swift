@@ -4,7 +4,9 @@ import HummingbirdCore
 import NIOCore
 import Synchronization
 
-/// A program with a callback URL on the loopback interface, which verifies and records each push with its own keys.
+/// A push subscriber that listens on the loopback interface.
+///
+/// It verifies each push with its own keys and records it.
 package final class SimulatedSubscriber: Sendable {
     package enum Reaction: Sendable {
         case success
@@ -32,7 +34,7 @@ package final class SimulatedSubscriber: Sendable {
         var deliveries: [Delivery] = []
     }
 
-    /// Sends every text back to its sender.
+    /// Echoes text messages back to the sender.
     package static let echo: Behavior = { message in
         guard let content = message.callbackField("Content") else { return .success }
         return .reply(

@@ -15,7 +15,7 @@ extension SimulatedApp {
 
         allowList = parameters["allow_list"]?.split(separator: ",").map(String.init) ?? []
         for entry in allowList where Network(entry) == nil {
-            throw ControlError(message: "allow_list has \(entry); expected 10.0.0.1 or 10.0.0.0/24")
+            throw ControlError(message: "invalid allow_list entry \(entry); expected 10.0.0.1 or 10.0.0.0/24")
         }
         allowListAppliesToLogins = try parameters.flag("allow_list_guards_login") ?? allowListAppliesToLogins
 
@@ -34,7 +34,9 @@ extension SimulatedApp {
         for entry in text.split(separator: ",") {
             let parts = entry.split(separator: ":")
             guard parts.count == 2, parts[0].hasPrefix("/"), let limit = UInt32(parts[1]) else {
-                throw ControlError(message: "calls_per_day has \(entry); expected /cgi-bin/message/custom/send:100")
+                throw ControlError(
+                    message: "invalid calls_per_day entry \(entry); expected /cgi-bin/message/custom/send:100"
+                )
             }
             quotas[String(parts[0])] = Int(limit)
         }

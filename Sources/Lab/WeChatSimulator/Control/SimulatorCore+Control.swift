@@ -27,7 +27,7 @@ extension SimulatorCore {
         case ("GET", "fault"): return listFaults()
         case ("DELETE", "fault"): return try clearFaults(parameters)
         default:
-            let message = "there is no \(request.method) \(request.path); see docs/drill.md"
+            let message = "unknown endpoint \(request.method) \(request.path); see docs/drill.md"
             throw ControlError(httpStatus: 404, message: message)
         }
     }
@@ -277,7 +277,9 @@ extension SimulatorCore {
     }
 }
 
-/// Returns the first 12 hex digits of the SHA-256, which identifies a credential in a listing without revealing it.
+/// Returns the first 12 hex digits of the credential's SHA-256 hash.
+///
+/// This identifies the credential without revealing it.
 private func fingerprint(_ credential: String) -> String {
     String(Crypto.sha256(credential.utf8).hex.prefix(12))
 }

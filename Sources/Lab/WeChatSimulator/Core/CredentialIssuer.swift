@@ -8,7 +8,7 @@ package struct IssuedCredentialState: Sendable {
     package let type: TokenType
     /// How much longer WeChat will accept the credential, or zero once it is invalid.
     package let remaining: Duration
-    /// The remainder of the `expires_in` that it was issued with.
+    /// The remaining lifetime according to the original `expires_in`.
     package let nominalRemaining: Duration
     /// How many newer credentials have been issued.
     package let newer: Int
@@ -17,7 +17,7 @@ package struct IssuedCredentialState: Sendable {
     package var isAlive: Bool { remaining > .zero }
 }
 
-/// Issues the tokens and tickets of all apps, and tracks which of them are valid.
+/// Issues tokens and tickets, and tracks their validity.
 ///
 /// Where WeChat guarantees nothing, it assumes the worst: a credential becomes invalid once there are two newer ones.
 struct CredentialIssuer: Sendable {
@@ -27,7 +27,9 @@ struct CredentialIssuer: Sendable {
         let number: Int
         let expiresAt: Instant
         let wasForced: Bool
-        /// When WeChat stops accepting it, which the overlap can move before or after `expiresAt`.
+        /// When WeChat stops accepting the credential.
+        ///
+        /// Because of the overlap period, this can be before or after `expiresAt`.
         var usableUntil: Instant
         var isRevoked = false
 
@@ -44,7 +46,7 @@ struct CredentialIssuer: Sendable {
         init(_ app: SimulatedApp, _ type: TokenType) {
             self.type = type
             if type == .ticket(.jsapi), let corporation = app.corporation {
-                // All apps of a corporation share one jsapi ticket.
+                // All apps in a corporation share one jsapi ticket.
                 owner = corporation
             } else {
                 owner = app.id
@@ -99,7 +101,7 @@ struct CredentialIssuer: Sendable {
         )
     }
 
-    /// Issues a credential and starts the overlap of the previous one.
+    /// Issues a credential and starts the overlap period for the previous one.
     @discardableResult
     mutating func issue(
         _ type: TokenType,
@@ -134,7 +136,7 @@ struct CredentialIssuer: Sendable {
         return credential
     }
 
-    /// Revokes the app's newest token of each of these types, and returns those tokens.
+    /// Revokes and returns the app's newest token of each given type.
     @discardableResult
     mutating func revoke(_ types: [TokenType], of app: SimulatedApp) -> [String] {
         var revoked: [String] = []

@@ -3,7 +3,7 @@
 /// The checks run in the order observed on WeChat and WeCom, because the order determines the errcode.
 struct SimulatedApps: Sendable {
     private(set) var byID: [String: SimulatedApp] = [:]
-    /// The ids of WeCom's apps, by corpid and then by secret.
+    /// WeCom app ids, keyed by corpid and then by secret.
     private var weComIDs: [String: [String: String]] = [:]
 
     /// Adds an app, or changes its settings.

@@ -22,7 +22,7 @@ struct SimulatedCallLog: Sendable {
     mutating func recordEffect(of call: SimulatedCall, at now: Instant) {
         guard let index = indexOfOpenCall(call.sequence) else { return }
 
-        // The caller may have disconnected in the meantime, which only the logged copy knows.
+        // Preserve the logged ending, in case the caller has disconnected in the meantime.
         let ending = calls[index].ending
         calls[index] = call
         calls[index].ending = ending
@@ -31,7 +31,7 @@ struct SimulatedCallLog: Sendable {
 
     /// Records that the caller has stopped waiting.
     ///
-    /// Only the first ending of a call counts.
+    /// Does nothing if an ending was already recorded.
     mutating func recordEnding(_ ending: SimulatedCall.Ending, of sequence: Int, at now: Instant) {
         guard let index = indexOfOpenCall(sequence) else { return }
 

@@ -1,9 +1,9 @@
 import Basics
 import KeeperCore
 
-/// The codes and tokens of users who log in.
+/// Login codes and user tokens.
 ///
-/// It follows https://developers.weixin.qq.com/miniprogram/dev/server/API/user-login/api_code2session and
+/// Based on https://developers.weixin.qq.com/miniprogram/dev/server/API/user-login/api_code2session and
 /// https://developers.weixin.qq.com/doc/service/api/webdev/access/api_snsaccesstoken.
 struct SimulatedLogins: Sendable {
     struct User {
@@ -121,7 +121,7 @@ struct SimulatedLogins: Sendable {
         ]
     }
 
-    /// Restarts the lifetime of the grant's access token, and returns the response body for it.
+    /// Resets the access token's expiry, and returns the response body.
     private mutating func activate(_ grant: Grant, at now: Instant) -> OrderedJSON {
         accessTokens[grant.accessToken] = AccessToken(user: grant.user, expiresAt: now + tokenLifetime)
         return [

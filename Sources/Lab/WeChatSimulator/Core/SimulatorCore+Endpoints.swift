@@ -80,7 +80,9 @@ extension SimulatorCore {
         }
     }
 
-    /// Checks the token and then the address, in the order observed on WeChat and WeCom, and returns the token's app.
+    /// Validates the token and the caller's address, and returns the token's app.
+    ///
+    /// The checks run in the order observed on WeChat and WeCom.
     @discardableResult
     private func checkToken(of call: SimulatedCall, at now: Instant) throws(SimulatedError) -> SimulatedApp {
         let isWeCom = isForWeCom(call)
@@ -104,7 +106,7 @@ extension SimulatorCore {
         return app
     }
 
-    /// Checks the token of an ordinary call, counts the call against its path's quota, and returns the token's app.
+    /// Authenticates an API call, counts it against the path's quota, and returns the app.
     @discardableResult
     private mutating func admit(
         _ request: SimulatedRequest,
@@ -132,7 +134,7 @@ extension SimulatorCore {
 
     /// Issues a new token or returns the current one, depending on the rules for that token type.
     ///
-    /// It follows https://developers.weixin.qq.com/doc/service/api/base/api_getstableaccesstoken and the related pages.
+    /// Based on https://developers.weixin.qq.com/doc/service/api/base/api_getstableaccesstoken and the related pages.
     private mutating func token(
         _ type: TokenType,
         of app: SimulatedApp,
@@ -234,7 +236,9 @@ extension SimulatorCore {
         return .success.adding(id)
     }
 
-    /// Stores nothing: the `media_id` is the upload's length, and downloading it returns a picture of that length.
+    /// Simulates an upload without storing it.
+    ///
+    /// The `media_id` is the upload's length, and downloading it returns a picture of that length.
     private func upload(
         _ request: SimulatedRequest,
         call: SimulatedCall,

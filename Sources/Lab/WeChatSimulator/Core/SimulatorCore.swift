@@ -3,8 +3,9 @@ import KeeperCore
 
 /// A model of WeChat and WeCom that behaves as documented, and misbehaves on demand.
 ///
-/// It has no clock or sockets, which `SimulatorServer` provides. A call takes three steps (`arrive`, `process` and
-/// `finish`), so that a fault can insert delays between them. Third-party platforms are not simulated.
+/// It does no I/O and never reads the clock; `SimulatorServer` handles both. Each call goes through three steps
+/// (`arrive`, `process` and `finish`), so that faults can insert delays between them. Third-party platforms are not
+/// simulated.
 struct SimulatorCore: Sendable {
     /// The Unix time of `Instant.origin`.
     let startTime: Duration
@@ -86,7 +87,7 @@ struct SimulatorCore: Sendable {
 
     /// Whether a call is meant for WeCom.
     ///
-    /// One address simulates both hosts, so on a path that both have, the token decides.
+    /// Both hosts are simulated at one address. If they share a path, the token determines which one is meant.
     func isForWeCom(_ call: SimulatedCall) -> Bool {
         switch call.endpoint {
         case .token, .stableToken, .ticket:

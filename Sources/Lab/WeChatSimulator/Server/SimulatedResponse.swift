@@ -2,7 +2,7 @@ import HTTPTypes
 import HummingbirdCore
 import NIOCore
 
-/// An HTTP response, possibly distorted by a fault.
+/// An HTTP response, possibly altered by a fault.
 ///
 /// The body consists of pieces that share their storage, so even a large body uses almost no memory.
 struct SimulatedResponse {
@@ -93,7 +93,7 @@ struct SimulatedResponse {
     }
 }
 
-/// Sleeps as precisely as the system allows, and does not suspend at all for a duration of zero.
+/// Sleeps with zero tolerance, or returns immediately if `duration` is zero.
 func pause(for duration: Duration) async throws {
     guard duration > .zero else { return }
     try await Task.sleep(for: duration, tolerance: .zero)

@@ -67,7 +67,9 @@ struct SimulatorChannel: HTTPChannelHandler {
     }
 }
 
-/// Closes half-closed connections, which Hummingbird keeps open, so that the log shows a disconnect immediately.
+/// Closes half-closed connections, so that disconnects are logged immediately.
+///
+/// Hummingbird would otherwise keep them open.
 private final class CloseOnEndOfInput: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = Any
 

@@ -94,13 +94,15 @@ package final class SimulatorServer: Sendable {
         return isIPv6 ? "\(scheme)://[\(host)]:\(port)" : "\(scheme)://\(host):\(port)"
     }
 
-    /// The current time on the log's clock, which starts when the simulator does.
+    /// The time since the simulator started, as used in the call log.
     package var now: Instant { Instant(.now - startedAt) }
 
     /// How many connections have carried a call so far.
     package var connections: Int { trackedConnections.withLock { $0.count } }
 
-    /// At least the last 100 000 calls, in order of arrival.
+    /// Recent calls, in order of arrival.
+    ///
+    /// At least the last 100,000 are kept.
     package var calls: [SimulatedCall] { core.withLock { $0.log.calls } }
 
     /// Rotating calls for the same app that were in flight at the same time.
@@ -134,7 +136,9 @@ package final class SimulatorServer: Sendable {
         }
     }
 
-    /// Returns the state of a token or ticket, or nil unless it is among the app's last 32 of its type.
+    /// Returns the state of a token or ticket, or nil if it is unknown.
+    ///
+    /// Only the last 32 credentials of each type are kept per app.
     package func state(of credential: String) -> IssuedCredentialState? {
         core.withLock { $0.issuer.state(of: credential, at: now) }
     }
@@ -146,7 +150,7 @@ package final class SimulatorServer: Sendable {
 
     // MARK: Controlling
 
-    /// Adds an app, or changes its settings and keeps its tokens.
+    /// Adds or updates an app without affecting its tokens.
     package func put(_ app: SimulatedApp) {
         core.withLock { $0.apps.put(app) }
     }
@@ -192,7 +196,7 @@ package final class SimulatorServer: Sendable {
 
     // MARK: Responding
 
-    /// Takes a call through the three steps of `SimulatorCore`, with the latency and the fault's delays between them.
+    /// Runs a call through `SimulatorCore`, adding network latency and any injected delays between the steps.
     @concurrent
     private func respond(
         to incoming: Request,
@@ -275,7 +279,9 @@ package final class SimulatorServer: Sendable {
         return latency * (1 + handshakes)
     }
 
-    /// Marks the call as abandoned if its connection closes first, and returns whether the connection is new.
+    /// Tracks a call's connection, and returns whether the connection is new.
+    ///
+    /// If it closes before the response is sent, the call is marked as abandoned.
     private func track(_ call: SimulatedCall, on channel: any Channel) -> Bool {
         let id = ObjectIdentifier(channel)
         let isNew = trackedConnections.withLock { connections in

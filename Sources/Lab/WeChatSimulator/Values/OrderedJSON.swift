@@ -1,6 +1,6 @@
 import Basics
 
-/// A JSON object that preserves field order, as WeChat does but `JSONEncoder` does not.
+/// A JSON object that preserves field order, to match WeChat's responses.
 ///
 /// A value is a string, a number, a Boolean, another object or a list of these. Fields with a nil value are omitted.
 struct OrderedJSON: ExpressibleByDictionaryLiteral, CustomStringConvertible, Sendable {

@@ -1,6 +1,6 @@
-/// WeChat's response, before any fault distorts it.
+/// WeChat's response, before faults are applied.
 enum SimulatedReply {
     case json(OrderedJSON)
-    /// A `SimulatedPicture` of that length.
+    /// A `SimulatedPicture` of the given length.
     case picture(bytes: Int)
 }

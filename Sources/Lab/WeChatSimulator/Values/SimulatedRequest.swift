@@ -2,7 +2,7 @@ import Basics
 
 /// An HTTP request as plain data.
 struct SimulatedRequest: Sendable {
-    /// The parameters of a request for a token.
+    /// Token request parameters.
     ///
     /// For WeCom, `appid` is the corpid.
     struct TokenParameters: Decodable {
@@ -15,13 +15,15 @@ struct SimulatedRequest: Sendable {
     let method: String
     let target: String
     let path: String
-    /// The query fields, where the first of several with the same name wins.
+    /// The query parameters.
+    ///
+    /// If a name is repeated, the first value wins.
     let query: [String: String]
     let endpoint: SimulatedEndpoint
     var address = "127.0.0.1"
     /// The headers, with lowercase names.
     var headers: [String: String] = [:]
-    /// The body, or as much of it as `maxBodyBytes` allows.
+    /// The body, truncated to fit `maxBodyBytes`.
     var body: [UInt8] = []
     /// The length of the whole body in bytes.
     var bodyLength = 0
@@ -38,10 +40,10 @@ struct SimulatedRequest: Sendable {
         self.endpoint = SimulatedEndpoint(path: path)
     }
 
-    /// The name of the wxkeeper node that sent the request, if one did.
+    /// The name of the sending node, or nil if the caller is not wxkeeper.
     var node: String? { headers["x-wxkeeper-node"] }
 
-    /// Nil if this is not a request for a token, or if its JSON is malformed.
+    /// Nil if this is not a token request, or if its JSON is malformed.
     var tokenParameters: TokenParameters? {
         switch endpoint {
         case .token: TokenParameters(appid: query["appid"], secret: query["secret"], grantType: query["grant_type"])

@@ -2,7 +2,9 @@ import ClusterLab
 import FoundationEssentials
 import WeChatSimulator
 
-/// The demo's callbacks, in which fictional users write to the Official Account and a bot with its own keys replies.
+/// The demo's callback subscriber.
+///
+/// Simulated users message the Official Account, and the bot replies using its own keys.
 struct DemoBot: Sendable {
     /// The keys that would be configured in WeChat's console.
     let accountKeys = SimulatedKeys(receiver: DemoProgram.newsletterApp)

@@ -40,7 +40,7 @@ struct DemoCommand: AsyncParsableCommand {
         }
         try requirePrograms(["haproxy"])
 
-        show(Localized(en: "Starting the cluster, which takes about ten seconds…", zh: "正在启动集群，大约需要 10 秒……"))
+        show(Localized(en: "Starting the cluster (about ten seconds)…", zh: "正在启动集群，大约需要 10 秒……"))
         _ = try await untilInterrupted {
             try await DemoBot.run { try await runCluster(tokenLifetime: tokenLifetime, bot: $0) }
         }
@@ -99,7 +99,9 @@ struct DemoCommand: AsyncParsableCommand {
         return plan
     }
 
-    /// Acts like systemd: shows the node's log, and releases its lease and restarts it when it exits.
+    /// Supervises a node as systemd would.
+    ///
+    /// Streams the node's log. If the node exits, releases its lease and restarts it.
     private func supervise(_ node: LabNode, in sandbox: Sandbox) async throws {
         var shownBytes = node.log.utf8.count
         while true {
@@ -118,7 +120,9 @@ struct DemoCommand: AsyncParsableCommand {
         }
     }
 
-    /// Restarts a node, and ignores a failed start because its log has the reason and the next round tries again.
+    /// Restarts a node.
+    ///
+    /// Startup errors are ignored. They appear in the node's log, and `supervise` tries again.
     private func restart(_ node: LabNode, in sandbox: Sandbox) async throws {
         try writeProcessID(of: node, in: sandbox)
         show(Localized(en: "Node \(node.name) has exited. Restarting it in 3 s.", zh: "节点 \(node.name) 已退出，3 秒后重启。"))
@@ -129,7 +133,9 @@ struct DemoCommand: AsyncParsableCommand {
         try writeProcessID(of: node, in: sandbox)
     }
 
-    /// The file is empty while the node is down, so that the printed `kill` command cannot hit another process.
+    /// Updates the node's PID file.
+    ///
+    /// The file is empty while the node is down, so the suggested `kill` command cannot hit an unrelated process.
     private func writeProcessID(of node: LabNode, in sandbox: Sandbox) throws {
         var text = ""
         if node.isRunning, let process = node.process {

@@ -3,15 +3,17 @@ import FoundationEssentials
 import Localization
 import WeChatSimulator
 
-/// What the demo prints once its cluster is up: the addresses, and commands to paste.
+/// The welcome message, with the cluster's addresses and commands to try.
 ///
 /// A test runs the lines that are indented by four spaces as a shell script.
 struct DemoGreeting: Localizable {
     private let cluster: Cluster
     private let bot: DemoBot
-    /// The lifetime of a token, as the user wrote it.
+    /// The token lifetime, as given on the command line.
     private let lifetime: String
-    /// The folder of this build's `wxkeeper`, which may not be on the user's `PATH`.
+    /// The directory containing this build's `wxkeeper`.
+    ///
+    /// It may not be on the user's `PATH`.
     private let programFolder: String
 
     init(cluster: Cluster, bot: DemoBot, lifetime: String) throws {
@@ -66,7 +68,7 @@ struct DemoGreeting: Localizable {
         Localized(
             en: """
                 The red banner in the console is intentional: one program has used up a daily quota, so another fails.
-                The programs and their last 24 hours are sample data, but the requests they send from now on are real.
+                The programs and the last 24 hours of traffic are sample data. Requests from now on are real.
                 Find the program responsible in the console, or from another terminal:
                 """,
             zh: """

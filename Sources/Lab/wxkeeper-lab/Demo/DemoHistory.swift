@@ -7,7 +7,7 @@ import KeeperStore
 import Logging
 import Storage
 
-/// Fabricates the last 24 hours of traffic, so that the demo's chart and usage are not empty at the start.
+/// Generates 24 hours of sample traffic, so the chart and usage table don't start out empty.
 ///
 /// None of these requests is sent. They are recorded in the demo's Redis with the same code that a node uses.
 struct DemoHistory {
@@ -16,7 +16,7 @@ struct DemoHistory {
     /// The campaign sent this many messages in each of the last `campaignMinutes`, and none before that.
     private static let campaignMessagesPerMinute = 300
     private static let campaignMinutes = 15
-    /// The traffic in each hour of the Beijing day, as a fraction of the busiest hour.
+    /// Traffic by hour (Beijing time), as a fraction of the peak.
     private static let hourlyLoad = [
         0.25, 0.12, 0.06, 0.04, 0.04, 0.07, 0.18, 0.38, 0.6, 0.78, 0.88, 0.85,
         0.92, 0.8, 0.7, 0.68, 0.72, 0.76, 0.8, 0.9, 1, 0.95, 0.72, 0.45,

@@ -1,4 +1,4 @@
-/// One of the fictional programs that use the demo's cluster, and the request that it keeps sending.
+/// A sample program that repeatedly sends one kind of request to the demo cluster.
 struct DemoProgram: Sendable {
     enum Request: Equatable {
         case token
@@ -44,7 +44,9 @@ extension DemoProgram {
     static let officeApp = "wecom-demo"
 
     static let unsubscribedUser = "OPENID-UNSUBSCRIBED"
-    /// The request whose daily quota `campaign` uses up, so that `orders` fails too.
+    /// A request shared by `campaign` and `orders`.
+    ///
+    /// `campaign` exhausts the daily quota, so `orders` fails too.
     static let templateMessage = Request.message(path: "/cgi-bin/message/template/send")
 
     static let campaign = DemoProgram(
@@ -65,7 +67,7 @@ extension DemoProgram {
         interval: .seconds(12)
     )
 
-    /// A second machine of the same client, which never received the new key.
+    /// A second `crm` machine that never received the new key.
     static let crmWithOldKey = DemoProgram(
         client: crm.client,
         address: "10.0.3.22",
@@ -74,7 +76,7 @@ extension DemoProgram {
         interval: .seconds(12)
     )
 
-    /// The programs whose clients are defined in the nodes' configuration files, with one client each.
+    /// The programs defined in the configuration files, one per client.
     static let fromFile = [
         campaign,
         DemoProgram(

@@ -14,10 +14,10 @@ struct DemoTraffic: Sendable {
     /// The campaign's remaining quota when the demo starts (its earlier calls are in `DemoHistory`).
     static let remainingQuota = 5
 
-    /// The players whose clients must be in the nodes' configuration files.
+    /// The senders that need a client entry in the configuration files.
     let sendersFromFile = DemoProgram.fromFile.map { Sender(program: $0, key: Crypto.randomBytes(20).hex) }
 
-    /// The entries for those players in `clients:`.
+    /// The `clients:` entries for `sendersFromFile`.
     var clientsYAML: [String] {
         sendersFromFile.map { sender in
             let program = sender.program
@@ -26,7 +26,9 @@ struct DemoTraffic: Sendable {
         }
     }
 
-    /// Adds a client and rotates its key, lets the campaign use up its quota, and returns all players.
+    /// Sets up the demo scenario and returns all senders.
+    ///
+    /// This adds a client, rotates its key, and exhausts the campaign's quota.
     func setUp(in cluster: Cluster) async throws -> [Sender] {
         let crm = DemoProgram.crm
         let path = "/admin/clients/\(crm.client)"
@@ -51,7 +53,7 @@ struct DemoTraffic: Sendable {
         return senders
     }
 
-    /// Keeps the players sending requests until the task is canceled.
+    /// Sends requests until the task is canceled.
     func run(_ senders: [Sender], in cluster: Cluster) async throws {
         try await senders.concurrentMap { sender in
             while true {
@@ -61,7 +63,9 @@ struct DemoTraffic: Sendable {
         }
     }
 
-    /// Nodes record calls in batches, so what the greeting describes takes a second or two to appear.
+    /// Whether the console shows the scenario described in the greeting.
+    ///
+    /// Nodes record calls in batches, so this can lag by a second or two.
     private func isScenarioVisible(in cluster: Cluster) async throws -> Bool {
         let expectations = [
             "/status": "quota-exceeded",
@@ -77,7 +81,7 @@ struct DemoTraffic: Sendable {
     private func newKey(_ method: String, _ path: String, json: String, in cluster: Cluster) async throws -> String {
         let response = try await cluster.front.using(key: cluster.plan.adminKey).send(method, path, json: json)
         guard let key = response["key"] else {
-            throw LabError("\(method) \(path) got HTTP \(response.status): \(response["errmsg"] ?? "no key")")
+            throw LabError("\(method) \(path) returned HTTP \(response.status): \(response["errmsg"] ?? "no key")")
         }
         return key
     }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Follows docs/hosts.md, whose code blocks RecipeTests has put into the current folder.
+# Runs the steps in docs/hosts.md. RecipeTests extracts the code blocks into the current directory first.
 # It must run in its own network and mount namespaces.
 set -eu
 programs=$(dirname "$0")
