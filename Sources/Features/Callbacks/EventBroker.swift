@@ -191,8 +191,8 @@ package final class EventBroker: Sendable {
         arrival.replier = slot == nil ? nil : push.replier?.id
 
         let request = ReplyRequest(push: push, arrival: arrival, slot: slot)
-        switch PushVerdict(for: push, storedAs: await store.store(arrival)) {
-        case .silence:
+        switch PushDecision(for: push, storedAs: await store.store(arrival)) {
+        case .noResponse:
             return .unanswered
         case .reusedSignature:
             return .reusedSignature
@@ -200,28 +200,28 @@ package final class EventBroker: Sendable {
             return .duplicate
         case .success:
             if let replier = push.replier, slot == nil {
-                monitor.noteFailure(.busy, of: replier.id, isReplyMissed: true)
+                monitor.recordFailure(.busy, of: replier.id, isReplyMissed: true)
             }
             return .accepted(.nothing)
         case .replyIfInTime(let replier):
-            let reply = await ask(replier, request, until: start + PushVerdict.replyIfInTimeLimit)
+            let reply = await ask(replier, request, until: start + PushDecision.replyIfInTimeLimit)
             return .accepted(reply ?? .nothing)
         case .replyOnly(let replier):
-            let reply = await ask(replier, request, until: start + PushVerdict.replyOnlyLimit)
+            let reply = await ask(replier, request, until: start + PushDecision.replyOnlyLimit)
             return reply.map(Acceptance.accepted) ?? .unanswered
         }
     }
 
-    func noteVerifiedPush(for app: AppID) {
-        rejections.withLock { $0.noteVerifiedPush(for: app) }
+    func recordVerifiedPush(for app: AppID) {
+        rejections.withLock { $0.recordVerifiedPush(for: app) }
     }
 
-    func noteRejection(_ rejection: CallbackRejection, of app: AppID) {
-        rejections.withLock { $0.noteRejection(rejection, of: app, at: .now) }
+    func recordRejection(_ rejection: CallbackRejection, of app: AppID) {
+        rejections.withLock { $0.recordRejection(rejection, of: app, at: .now) }
     }
 
-    func noteOverload() {
-        rejections.withLock { $0.noteOverload(at: .now) }
+    func recordOverload() {
+        rejections.withLock { $0.recordOverload(at: .now) }
     }
 
     private struct ReplyRequest {
@@ -241,7 +241,7 @@ package final class EventBroker: Sendable {
     ) async -> PassiveReply? {
         guard let slot = request.slot else {
             // Only `replies: only` gets here without a slot.
-            monitor.noteFailure(.busy, of: replier.id, isReplyMissed: true)
+            monitor.recordFailure(.busy, of: replier.id, isReplyMissed: true)
             return nil
         }
 
@@ -252,22 +252,22 @@ package final class EventBroker: Sendable {
             do throws(DeliveryFailure) {
                 let reply = try await sender.reply(of: replier, to: request.push, eventID: request.arrival.eventID)
                 caller.yield(reply)
-                failure = PushVerdict.failure(of: reply, to: request.push, isLate: .now > deadline)
+                failure = PushDecision.failure(of: reply, to: request.push, isLate: .now > deadline)
             } catch {
                 failure = error
             }
             caller.finish()
 
             if let failure {
-                monitor.noteFailure(
+                monitor.recordFailure(
                     failure,
                     of: replier.id,
-                    isReplyMissed: failure.concernsReply || replier.replies == .only
+                    isReplyMissed: failure.isReplyFailure || replier.replies == .only
                 )
             }
             if let event = request.arrival.events.first(where: { $0.subscriber == replier.id }) {
                 // A separate job frees the slot and the push, which should not wait for the disk or Redis.
-                let isDelivered = failure?.concernsReply ?? true
+                let isDelivered = failure?.isReplyFailure ?? true
                 jobs.continuation.yield { await store.settle(event, isDelivered: isDelivered) }
             }
         }
@@ -297,7 +297,7 @@ package final class EventBroker: Sendable {
         let keys = CallbackKeys(for: subscriber, of: app)
         return claimed.compactMap { event in
             guard let message = keyring.decryptMessage(in: event) else {
-                monitor.noteFailure(.unreadable, of: subscriber.id)
+                monitor.recordFailure(.unreadable, of: subscriber.id)
                 return nil
             }
             let push = withPushes ? OutgoingPush(message, keys: keys, stamp: .fresh()) : nil
@@ -377,8 +377,8 @@ package final class EventBroker: Sendable {
         own += rejections.withLock { $0.alarms(on: node, at: .now) }
 
         // Without Redis, the leader does not know about this node's events.
-        let aboutEvents = overview.eventAlarms(in: directory.value, at: .now)
-        guard overview.redisError == nil else { return AlarmBoard.Alarms(own: own + aboutEvents) }
-        return AlarmBoard.Alarms(own: own, shared: aboutEvents)
+        let eventAlarms = overview.eventAlarms(in: directory.value, at: .now)
+        guard overview.redisError == nil else { return AlarmBoard.Alarms(own: own + eventAlarms) }
+        return AlarmBoard.Alarms(own: own, shared: eventAlarms)
     }
 }

@@ -90,14 +90,14 @@ package final class Gateway: Sendable {
         do {
             response = try await dispatch(request, to: path, query: query, from: requester)
         } catch {
-            let mayHaveBeenDone = error.status == .gatewayTimeout
+            let mayHaveExecuted = error.status == .gatewayTimeout
             // A revocation aborts the request body, so report it as the cause. But if the call was already sent, keep
             // the 504, or an SDK might send the call again.
-            let revocation = mayHaveBeenDone ? nil : requester.revocation
+            let revocation = mayHaveExecuted ? nil : requester.revocation
             let cause = revocation ?? error
             log.record(cause, from: requester.address, isThrottled: !shouldLog(cause, requester.directory))
             isRejected = cause.status.kind == .clientError
-            failure = mayHaveBeenDone ? cause : cause.inWeChatStyle
+            failure = mayHaveExecuted ? cause : cause.inWeChatStyle
             response = failure.map { Response($0, to: request) }
         }
         guard let response else { return nil }
@@ -112,7 +112,7 @@ package final class Gateway: Sendable {
             took: took
         ) {
             let isLogged = !isRejected || shouldRecordRejection(ofClient: call.client, requester.directory)
-            recorder.noteCall(call, isLogged: isLogged)
+            recorder.recordCall(call, isLogged: isLogged)
         }
         return response
     }
@@ -137,8 +137,8 @@ package final class Gateway: Sendable {
         query: RequestParameters,
         from requester: Requester
     ) async throws(APIError) -> Response? {
-        if let meant = path.likelyMeant {
-            let message = Message.wrongBaseURL(path: meant)
+        if let suggestion = path.suggestedPath {
+            let message = Message.wrongBaseURL(path: suggestion)
             log.warn(message, metadata: ["address": "\(requester.address)"])
             throw .weChat(40_066, message)
         }

@@ -41,7 +41,7 @@ struct KeylessCalls: Sendable {
             : Call(request, to: path, query: query, as: .keyless(server), from: requester)
 
         let address = requester.address
-        guard isOwnRequest(request, of: requester), directory.hasClient(at: address, with: permission) else {
+        guard isDirectRequest(request, of: requester), directory.hasClient(at: address, with: permission) else {
             let message = Message.keylessRedirected(address: address, permission: permission.rawValue)
             log.warn(message)
             // After a 307 the caller would resend its body to WeChat, key included. After a 303 it sends a bare GET.
@@ -75,7 +75,7 @@ struct KeylessCalls: Sendable {
     /// Whether the request originates at its address, rather than being relayed from elsewhere.
     ///
     /// A proxy or a browser inside the network would otherwise let outsiders use a client's address.
-    private func isOwnRequest(_ request: Request, of requester: Requester) -> Bool {
+    private func isDirectRequest(_ request: Request, of requester: Requester) -> Bool {
         let headers = request.headers
         // We read the caller's address only from X-Forwarded-For.
         let hasOtherProxyHeader = headers.contains(.forwarded) || headers.contains(.xRealIP)

@@ -83,7 +83,7 @@ struct Logins: Sendable {
         ]
         let others = given.filter { field in
             let isReplaced = account.contains { $0.name == field.foldedName }
-            return !isReplaced && !field.isMeantForUs
+            return !isReplaced && !field.isReserved
         }
         return account + others.safeForWeChat(client: client.id, directory: directory, log: log)
     }
@@ -101,7 +101,7 @@ struct Logins: Sendable {
         let mask = SecretMask(secret)
         let body = mask.applied(to: upstreamResponse.body)
         let members = upstreamResponse.status == 200 && upstreamResponse.isComplete ? JSON.fields(body) : nil
-        guard let members, !members.contains(where: { mask.findsEscapedQuotation(in: $0.value) }) else {
+        guard let members, !members.contains(where: { mask.findsEscapedFragment(in: $0.value) }) else {
             // A thrown failure would become errcode -1, and the SDK would retry with a code that is already used.
             let failure = APIError(.badGateway, .loginResponseUnexpected(status: upstreamResponse.status))
             requester.attribution.update { details in

@@ -104,20 +104,20 @@ struct TokenCalls: Sendable {
         }
 
         // Reject duplicates and other spellings of our parameters, because WeChat might read one instead of our token.
-        let ownFields = fields.filter(\.isMeantForUs)
-        let correctlySpelled = QueryField.ownNames.filter { name in
-            ownFields.contains { $0.name.hasSameBytes(as: name) }
+        let reservedFields = fields.filter(\.isReserved)
+        let correctlySpelled = QueryField.reservedNames.filter { name in
+            reservedFields.contains { $0.name.hasSameBytes(as: name) }
         }
-        guard correctlySpelled.count == ownFields.count else {
+        guard correctlySpelled.count == reservedFields.count else {
             throw client.rejection(.malformedCall(client: client.id))
         }
 
-        let namedApp = ownFields.first { $0.name == "from_appid" }?.value
+        let namedApp = reservedFields.first { $0.name == "from_appid" }?.value
         let app = try directory.app(id: namedApp ?? caller.passApp?.id.rawValue, calledBy: client)
         if let passApp = caller.passApp, passApp.id != app.id {
             throw client.rejection(.passForOtherApp(client: client.id, app: passApp.label))
         }
-        let otherFields = fields.filter { !$0.isMeantForUs }
+        let otherFields = fields.filter { !$0.isReserved }
         return (app, otherFields.safeForWeChat(client: client.id, directory: directory, log: log))
     }
 }

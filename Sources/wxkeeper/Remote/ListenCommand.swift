@@ -168,7 +168,7 @@ private final class OpenEvents: Sendable {
     var sentIDs: Set<String> { state.withLock { $0.underWay.union($0.delivered) } }
 
     /// Whether all events have been sent to the program, and it has room for another.
-    var needsMore: Bool { state.withLock { $0.window.room > 0 } }
+    var needsMore: Bool { state.withLock { $0.window.availableSlots > 0 } }
 
     func add(_ deliveries: [Delivery]) {
         state.withLock { $0.window.add(deliveries, receivedAt: \.receivedAt, at: .now) }

@@ -101,7 +101,7 @@ import Testing
             keyring: keyring
         )
         let keys = (0..<6000).map { UsageKey(client: "client\($0)", app: "wx1", path: "/a") }
-        _ = ledger.enter(Dictionary(uniqueKeysWithValues: keys.map { ($0, UsageCounts(calls: 1)) }), hour: 0)
+        _ = ledger.add(Dictionary(uniqueKeysWithValues: keys.map { ($0, UsageCounts(calls: 1)) }), hour: 0)
 
         #expect(ledger.own.rows.count == 5001)
         #expect(ledger.own.rows[.rest]?.calls == 1000)
@@ -130,7 +130,7 @@ import Testing
             let folder = sandbox.path + "/late"
             let store = SQLiteTrafficStore(folder: folder)
             var node = TestNode(store: store)
-            node.recorder.noteUse(ofKey: [1], peer: .unspecified, forwardedFor: nil) { .unspecified }
+            node.recorder.recordUse(ofKey: [1], peer: .unspecified, forwardedFor: nil) { .unspecified }
             for _ in 1...2 {
                 node.call()
                 node.recorder.recordRead(UsageKey(client: "shop", app: "wx1", path: "/token"), hasFailed: false)
@@ -167,7 +167,7 @@ import Testing
         let recorder = TrafficRecorder(node: NodeName("a"), callLogger: nil)
         var lookups = 0
         for forwardedFor in ["10.0.0.1", "10.0.0.2", "10.0.0.1", "10.0.0.2"] {
-            recorder.noteUse(ofKey: [1], peer: .unspecified, forwardedFor: forwardedFor) {
+            recorder.recordUse(ofKey: [1], peer: .unspecified, forwardedFor: forwardedFor) {
                 lookups += 1
                 return .unspecified
             }

@@ -24,7 +24,7 @@ struct TestNode {
     func call(_ path: String = "/a/send", client: String = "shop", errcode: Int = 0, at time: Date = .now) {
         var call = CallRecord(at: time, client: client, app: "wx1", path: path)
         call.errcode = errcode
-        recorder.noteCall(call)
+        recorder.recordCall(call)
     }
 }
 

@@ -105,7 +105,7 @@ import Testing
 
     @Test func `a push that gets no slot raises an alarm for five minutes`() {
         var watch = RejectionWatch()
-        watch.noteOverload(at: now)
+        watch.recordOverload(at: now)
 
         #expect(watch.alarms(on: node, at: now + 299) == [.pushesOverloading(node)])
         #expect(watch.alarms(on: node, at: now + 300) == [])
@@ -122,12 +122,12 @@ import Testing
     @Test func `consecutive rejected pushes raise an alarm for up to an hour`() {
         var watch = RejectionWatch()
         for _ in 1...4 {
-            watch.noteRejection(.wrongSignature, of: crm.app, at: now)
+            watch.recordRejection(.wrongSignature, of: crm.app, at: now)
         }
         var interrupted = watch
-        interrupted.noteVerifiedPush(for: crm.app)
-        interrupted.noteRejection(.wrongKey, of: crm.app, at: now)
-        watch.noteRejection(.wrongKey, of: crm.app, at: now)
+        interrupted.recordVerifiedPush(for: crm.app)
+        interrupted.recordRejection(.wrongKey, of: crm.app, at: now)
+        watch.recordRejection(.wrongKey, of: crm.app, at: now)
 
         #expect(interrupted.alarms(on: node, at: now) == [])
         #expect(watch.alarms(on: node, at: now) == [.pushesRejected(crm.app, at: node, .wrongKey)])

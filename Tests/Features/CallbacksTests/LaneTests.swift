@@ -12,23 +12,23 @@ import Testing
 
     @Test func `a lane claims only as many events as it can send`() {
         var lane = Lane()
-        lane.add(events(lane.room(at: start), age: 60), at: start)
+        lane.add(events(lane.availableSlots(at: start), age: 60), at: start)
         var count = 0
         while lane.next(at: start) != nil {
             count += 1
         }
 
         #expect(count == 16)
-        #expect(lane.room(at: start) == 0)
+        #expect(lane.availableSlots(at: start) == 0)
         lane.finish(event(3).id, failure: nil, at: start)
-        #expect(lane.room(at: start + 1) == 1)
+        #expect(lane.availableSlots(at: start + 1) == 1)
     }
 
     @Test func `attempts are rate limited while a subscriber is down`() {
         var lane = Lane()
         var attempts = 0
-        while lane.room(at: start) > 0, attempts < 1000 {
-            lane.add(events(lane.room(at: start), age: 60), at: start)
+        while lane.availableSlots(at: start) > 0, attempts < 1000 {
+            lane.add(events(lane.availableSlots(at: start), age: 60), at: start)
             while let event = lane.next(at: start) {
                 lane.finish(event.id, failure: .noConnection, at: start)
                 attempts += 1
@@ -36,8 +36,8 @@ import Testing
         }
 
         #expect(attempts == 48)
-        #expect(lane.room(at: start + 1) == 16)
-        #expect(lane.room(at: start - 3600) == 16, "setting the clock back must not extend the pause")
+        #expect(lane.availableSlots(at: start + 1) == 16)
+        #expect(lane.availableSlots(at: start - 3600) == 16, "setting the clock back must not extend the pause")
     }
 
     @Test func `claims rotate through every source and kind of event`() {

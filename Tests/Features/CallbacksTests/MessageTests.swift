@@ -32,9 +32,9 @@ import Testing
     @Test func `a type filter ignores case, matches MsgType or Event, and passes malformed messages`() {
         let click = MessageHead(of: Array("<xml><MsgType>event</MsgType><Event>CLICK</Event></xml>".utf8))
 
-        #expect([[], ["click"], ["event"], ["text"]].map(click.isAmong) == [true, true, true, false])
-        #expect(MessageHead(of: Array("<xml>".utf8)).isAmong(["text"]))
-        #expect(MessageHead(of: Array("<xml><MsgType>event</MsgType>]]><Event>CLICK".utf8)).isAmong(["click"]))
+        #expect([[], ["click"], ["event"], ["text"]].map(click.matches) == [true, true, true, false])
+        #expect(MessageHead(of: Array("<xml>".utf8)).matches(types: ["text"]))
+        #expect(MessageHead(of: Array("<xml><MsgType>event</MsgType>]]><Event>CLICK".utf8)).matches(types: ["click"]))
     }
 
     @Test func `an encrypted reply matches WeChat's example and round-trips`() {

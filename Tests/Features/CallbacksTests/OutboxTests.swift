@@ -11,7 +11,7 @@ import Testing
             try await eventually("the row is due for a check") { try await outbox.dueChecks(limit: 9).count == 1 }
             #expect(try await outbox.claim(Claim(limit: 9), from: crm) == [])
 
-            try await outbox.apply([.takeBack(event(1).key)])
+            try await outbox.apply([.markNotOffered(event(1).key)])
             #expect(try await outbox.summary().queues[crm]?.unqueuedCount == 1)
             #expect(try await outbox.claim(Claim(limit: 9), from: crm).numbers == [1])
         }

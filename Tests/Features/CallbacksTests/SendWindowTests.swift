@@ -90,7 +90,7 @@ import Testing
             window.finish(event.id, isDelivered: false, at: start + 60)
         }
 
-        #expect(window.room == room)
+        #expect(window.availableSlots == room)
     }
 
     @Test func `new events in the same claim do not delay a backlog`() {

@@ -76,14 +76,14 @@ struct TrafficMonitor {
         guard hasNewQuota || areOutdated else { return }
         clientsFoundAt = .now
 
-        var ofCluster: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
+        var clusterClients: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
         if isStoreReadable, let usage = try? await usageReader.read(BeijingDay(of: .now), isUrgent: hasNewQuota) {
-            ofCluster = usage.heaviestClients(of: quotas)
+            clusterClients = usage.heaviestClients(of: quotas)
         }
-        let ofThisNode = own.heaviestClients(of: quotas)
+        let localClients = own.heaviestClients(of: quotas)
         for quota in quotas {
-            let fallback = clients[quota] ?? ofThisNode[quota, default: []]
-            clients[quota] = ofCluster[quota] ?? fallback
+            let fallback = clients[quota] ?? localClients[quota, default: []]
+            clients[quota] = clusterClients[quota] ?? fallback
         }
     }
 }

@@ -23,7 +23,7 @@ struct TrafficWatch {
     ///
     /// An alarm is sent to the webhook after a minute, ignoring short gaps. So this one is sent if calls are rejected
     /// minute after minute, but not after a single burst.
-    private static let frequencyAlarmTime = Duration.seconds(50)
+    private static let rateLimitAlarmDuration = Duration.seconds(50)
     /// Bounds the quotas and the apps that are watched at once.
     private static let maxWatched = 1000
     /// The limit for each kind of alarm, above which only the oldest are raised.
@@ -48,7 +48,7 @@ struct TrafficWatch {
             // A clock that is ahead for a while must not hide what its node reports afterwards.
             seenUntil[call.node] = min(max(seenUntil[call.node] ?? call.at, call.at), now)
             let app = AppID(call.app)
-            observe(call, of: app, as: CallVerdict(of: call, isWeCom: isWeCom(app)))
+            observe(call, of: app, as: CallCategory(of: call, isWeCom: isWeCom(app)))
             latest = call.at
         }
         if let latest {
@@ -77,28 +77,28 @@ struct TrafficWatch {
     }
 
     /// A call that was rejected for a quota has its own alarm, and counts as neither a success nor a failure.
-    private mutating func observe(_ call: CallRecord, of app: AppID, as verdict: CallVerdict) {
+    private mutating func observe(_ call: CallRecord, of app: AppID, as category: CallCategory) {
         let quota = Quota(app: app, path: call.path)
-        switch verdict {
+        switch category {
         case .success:
             streaks[app]?.addSuccess(call)
             // A call that was already in flight may have used the last of the quota.
             if let rejection = rejections[quota], rejection.isDaily, call.startedAt >= rejection.last.at {
                 rejections[quota] = nil
             }
-        case .aboutOneUser:
+        case .userError:
             streaks[app]?.addSuccess(call)
         case .quotaExceeded:
-            noteRejection(call, of: quota, isDaily: true)
-        case .tooFrequent:
-            noteRejection(call, of: quota, isDaily: false)
+            recordRejection(call, of: quota, isDaily: true)
+        case .rateLimited:
+            recordRejection(call, of: quota, isDaily: false)
         case .failure:
             guard streaks[app] != nil || streaks.count < Self.maxWatched else { return }
             streaks[app, default: FailureStreak(start: call.at)].addFailure(call)
         }
     }
 
-    private mutating func noteRejection(_ call: CallRecord, of quota: Quota, isDaily: Bool) {
+    private mutating func recordRejection(_ call: CallRecord, of quota: Quota, isDaily: Bool) {
         guard let known = rejections[quota] else {
             if rejections.count < Self.maxWatched {
                 rejections[quota] = Rejection(start: call.at, last: call, isDaily: isDaily)
@@ -113,7 +113,7 @@ struct TrafficWatch {
     private mutating func removeExpired(at now: Date) {
         streaks = streaks.filter { !$0.value.isOver(at: now) }
         rejections = rejections.filter { _, rejection in
-            guard rejection.isDaily else { return now - rejection.last.at < Self.frequencyAlarmTime }
+            guard rejection.isDaily else { return now - rejection.last.at < Self.rateLimitAlarmDuration }
             return BeijingDay(of: now).number <= BeijingDay(of: rejection.last.startedAt).number
         }
     }

@@ -14,7 +14,7 @@ actor CallReader {
 
     /// A full copy takes about 4 MB, so it is dropped after this long without a query.
     private static let idleTime = Duration.seconds(60)
-    private static let maxSharedNames = 2000
+    private static let maxInternedNames = 2000
 
     private let store: any TrafficStore
     private let keyring: Keyring
@@ -22,7 +22,7 @@ actor CallReader {
     /// Interns names and paths, so that the cached calls share their memory.
     private var names: Set<String> = []
     private let reads = SharedReads<TrafficLog, Result<[CallRecord], StoreError>>(lifetime: .milliseconds(500))
-    private var lastAskedAt = ContinuousClock.now
+    private var lastQueriedAt = ContinuousClock.now
 
     init(store: any TrafficStore, keyring: Keyring) {
         self.store = store
@@ -30,7 +30,7 @@ actor CallReader {
     }
 
     func read() async throws(StoreError) -> RecentCalls {
-        lastAskedAt = .now
+        lastQueriedAt = .now
         let succeeded = try await reads.value(for: .succeeded) { await self.catchUp(with: .succeeded) }.get()
         let failed = try await reads.value(for: .failed) { await self.catchUp(with: .failed) }.get()
         return RecentCalls(succeeded: succeeded, failed: failed)
@@ -38,7 +38,7 @@ actor CallReader {
 
     func evictIfUnused() async {
         await reads.removeStale()
-        guard .now - lastAskedAt > Self.idleTime else { return }
+        guard .now - lastQueriedAt > Self.idleTime else { return }
         copies = [:]
         names = []
     }
@@ -62,23 +62,23 @@ actor CallReader {
         return .success(copy.calls)
     }
 
-    private func add(_ news: [CallRecord], to calls: inout [CallRecord]) {
-        guard !news.isEmpty else { return }
-        let excess = calls.count + news.count - TrafficLog.capacity
+    private func add(_ newCalls: [CallRecord], to calls: inout [CallRecord]) {
+        guard !newCalls.isEmpty else { return }
+        let excess = calls.count + newCalls.count - TrafficLog.capacity
         calls.removeFirst(min(max(excess, 0), calls.count))
-        for var call in news {
-            call.node = shared(call.node)
-            call.client = shared(call.client)
-            call.app = shared(call.app)
-            call.path = shared(call.path)
+        for var call in newCalls {
+            call.node = intern(call.node)
+            call.client = intern(call.client)
+            call.app = intern(call.app)
+            call.path = intern(call.path)
             // Each node writes its own batches, so a call may belong slightly before the end.
             let previous = calls.lastIndex { $0.at <= call.at } ?? -1
             calls.insert(call, at: previous + 1)
         }
     }
 
-    private func shared(_ name: String) -> String {
-        if names.count >= Self.maxSharedNames {
+    private func intern(_ name: String) -> String {
+        if names.count >= Self.maxInternedNames {
             names = []
         }
         return names.insert(name).memberAfterInsert

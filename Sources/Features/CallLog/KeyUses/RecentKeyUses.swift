@@ -17,24 +17,24 @@ struct RecentKeyUses {
     }
 
     /// After this long an origin counts as new again, which refreshes the time of its use.
-    private static let memory = Duration.seconds(10)
-    private static let maxVisits = 5000
+    private static let resetInterval = Duration.seconds(10)
+    private static let maxOrigins = 5000
     private static let maxHeaderBytes = 100
 
-    private var visits: Set<Origin> = []
+    private var origins: Set<Origin> = []
     private var clearedAt = ContinuousClock.now
 
     /// Records a visit and returns whether it is new, which is always true for one that cannot be cached.
-    mutating func note(key digest: [UInt8], peer: IPAddress, forwardedFor: String?) -> Bool {
+    mutating func insert(key digest: [UInt8], peer: IPAddress, forwardedFor: String?) -> Bool {
         if let forwardedFor, forwardedFor.utf8.count > Self.maxHeaderBytes || !forwardedFor.isASCII { return true }
         let origin = Origin(digest: digest, peer: peer, forwardedFor: forwardedFor)
-        guard visits.count < Self.maxVisits else { return !visits.contains(origin) }
-        return visits.insert(origin).inserted
+        guard origins.count < Self.maxOrigins else { return !origins.contains(origin) }
+        return origins.insert(origin).inserted
     }
 
     mutating func resetIfDue(at now: ContinuousClock.Instant) {
-        guard now - clearedAt >= Self.memory else { return }
-        visits = []
+        guard now - clearedAt >= Self.resetInterval else { return }
+        origins = []
         clearedAt = now
     }
 }

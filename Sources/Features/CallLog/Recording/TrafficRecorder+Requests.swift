@@ -6,7 +6,7 @@ extension TrafficRecorder: RequestObserver {
     /// Notes where the request's key is used, if it has shown one that was accepted or has ended.
     func recordKeyUse(of requester: Requester) {
         guard let digest = requester.attribution.details.keyDigest else { return }
-        noteUse(ofKey: digest, peer: requester.connection.peerAddress, forwardedFor: requester.forwardedFor) {
+        recordUse(ofKey: digest, peer: requester.connection.peerAddress, forwardedFor: requester.forwardedFor) {
             requester.address
         }
     }

@@ -10,7 +10,7 @@ import Synchronization
 /// encoding or encryption.
 package final class TrafficRecorder: Sendable {
     /// Everything recorded since the last `take`.
-    struct Notes {
+    struct Buffer {
         var succeeded: [CallRecord] = []
         var failed: [CallRecord] = []
         /// Failures that count toward alarms but stay out of the call log.
@@ -30,13 +30,13 @@ package final class TrafficRecorder: Sendable {
     /// More distinct rows than a node can see in a second, beyond which requests go to their client's overflow row.
     private static let maxUsageKeys = 20_000
     /// How many of the oldest calls are dropped at once from a full buffer, since the log would evict them anyway.
-    private static let spareCalls = 1000
+    private static let evictionBatchSize = 1000
 
     let currentLosses = Mutex(Losses())
 
     private let node: String
     private let callLogger: Logger?
-    private let notes = Mutex(Notes())
+    private let buffer = Mutex(Buffer())
     private let recentKeyUses = Mutex(RecentKeyUses())
 
     /// Creates a recorder that also logs a line for each call to `callLogger`, if there is one.
@@ -50,23 +50,23 @@ package final class TrafficRecorder: Sendable {
     /// Counts a request that the node served itself, which does not appear in the call log.
     package func recordRead(_ key: UsageKey, hasFailed: Bool, at now: Date = .now) {
         let counts = UsageCounts(calls: 1, failed: hasFailed ? 1 : 0, reads: 1)
-        notes.withLock { Self.add(counts, to: key, in: &$0.usage[BeijingDay.Hour(of: now), default: [:]]) }
+        buffer.withLock { Self.add(counts, to: key, in: &$0.usage[BeijingDay.Hour(of: now), default: [:]]) }
     }
 
     /// Counts a gateway call on this node, and adds it to the call log if `isLogged` is true.
-    package func noteCall(_ call: CallRecord, isLogged: Bool = true) {
+    package func recordCall(_ call: CallRecord, isLogged: Bool = true) {
         var call = call
         call.node = node
         let key = UsageKey(client: call.client, app: call.app, path: call.path)
         let counts = UsageCounts(calls: 1, failed: call.hasFailed ? 1 : 0)
-        notes.withLock { notes in
-            Self.add(counts, to: key, in: &notes.usage[BeijingDay.Hour(of: call.at), default: [:]])
+        buffer.withLock { buffer in
+            Self.add(counts, to: key, in: &buffer.usage[BeijingDay.Hour(of: call.at), default: [:]])
             if !isLogged {
-                Self.append(call, to: &notes.unlogged)
+                Self.append(call, to: &buffer.unlogged)
             } else if call.hasFailed {
-                Self.append(call, to: &notes.failed)
+                Self.append(call, to: &buffer.failed)
             } else {
-                Self.append(call, to: &notes.succeeded)
+                Self.append(call, to: &buffer.succeeded)
             }
         }
         callLogger?.notice("call", metadata: call.metadata)
@@ -74,20 +74,20 @@ package final class TrafficRecorder: Sendable {
 
     /// Records the address from which a key was used.
     /// - Parameter address: Resolves the caller's address from `peer` and `forwardedFor`. It is rarely called.
-    package func noteUse(ofKey digest: [UInt8], peer: IPAddress, forwardedFor: String?, address: () -> IPAddress) {
-        let isNew = recentKeyUses.withLock { $0.note(key: digest, peer: peer, forwardedFor: forwardedFor) }
+    package func recordUse(ofKey digest: [UInt8], peer: IPAddress, forwardedFor: String?, address: () -> IPAddress) {
+        let isNew = recentKeyUses.withLock { $0.insert(key: digest, peer: peer, forwardedFor: forwardedFor) }
         guard isNew else { return }
         let keyUse = KeyUse(address: address(), at: .now)
-        notes.withLock { notes in
-            notes.keyUses[digest] = KeyUse.latest(of: [keyUse] + notes.keyUses[digest, default: []])
+        buffer.withLock { buffer in
+            buffer.keyUses[digest] = KeyUse.latest(of: [keyUse] + buffer.keyUses[digest, default: []])
         }
     }
 
-    func take() -> Notes {
+    func take() -> Buffer {
         recentKeyUses.withLock { $0.resetIfDue(at: .now) }
-        return notes.withLock { notes in
-            let taken = notes
-            notes = Notes()
+        return buffer.withLock { buffer in
+            let taken = buffer
+            buffer = Buffer()
             return taken
         }
     }
@@ -98,8 +98,8 @@ package final class TrafficRecorder: Sendable {
     }
 
     private static func append(_ call: CallRecord, to log: inout [CallRecord]) {
-        if log.count >= TrafficLog.capacity + spareCalls {
-            log.removeFirst(spareCalls)
+        if log.count >= TrafficLog.capacity + evictionBatchSize {
+            log.removeFirst(evictionBatchSize)
         }
         log.append(call)
     }

@@ -37,20 +37,20 @@ struct TrafficWriter {
     /// Writes everything that has been recorded, and returns the call summaries even if writing failed.
     @discardableResult
     mutating func flush() async -> [CallRecord] {
-        let notes = recorder.take()
-        let summaries = CallRecord.summaries(of: [notes.succeeded, notes.failed, notes.unlogged].joined())
+        let buffer = recorder.take()
+        let summaries = CallRecord.summaries(of: [buffer.succeeded, buffer.failed, buffer.unlogged].joined())
         hasTried = false
         failure = nil
 
         // Write the usage first. A node that sees a quota error in the summaries looks there for who used up the quota.
         var losses = TrafficRecorder.Losses()
-        for (hour, counts) in notes.usage.sorted(by: { $0.key.day.number < $1.key.day.number }) {
+        for (hour, counts) in buffer.usage.sorted(by: { $0.key.day.number < $1.key.day.number }) {
             losses.usage += await write(counts, of: hour)
         }
         _ = await append(summaries, to: .summaries)
-        losses.calls += await append(notes.failed, to: .failed)
-        losses.calls += await append(notes.succeeded, to: .succeeded)
-        await write(notes.keyUses)
+        losses.calls += await append(buffer.failed, to: .failed)
+        losses.calls += await append(buffer.succeeded, to: .succeeded)
+        await write(buffer.keyUses)
 
         recorder.currentLosses.withLock { total in
             total.calls += losses.calls
@@ -65,7 +65,7 @@ struct TrafficWriter {
         if ledger.day != hour.day {
             ledger = UsageLedger(day: hour.day, store: store, keyring: keyring)
         }
-        let rows = ledger.enter(counts, hour: hour.number)
+        let rows = ledger.add(counts, hour: hour.number)
         let isWritten = await attempt { writer throws(StoreError) in try await writer.ledger.write(rows) }
         return isWritten ? 0 : counts.values.reduce(0) { $0 + $1.calls }
     }

@@ -30,7 +30,7 @@ local KEY_USES_BYTES = 1024
 local MAX_MEMORY_SHARE = 0.75
 
 -- Parses a count or a position, and returns nil for anything else.
-local function whole(text)
+local function parseInteger(text)
   if not text or #text > 13 or not text:match('^%d+$') then return nil end
   return tonumber(text)
 end
@@ -65,8 +65,8 @@ local SIZE_MEMBER = '#bytes'
 -- Returns the last position and the size of a log. A log that lacks either is deleted.
 local function checkLog(log)
   checkType(log, 'zset')
-  local last = whole(redis.call('ZRANGE', log, -1, -1, 'WITHSCORES')[2])
-  local bytes = whole((redis.call('ZSCORE', log, SIZE_MEMBER) or ''):match('^%-(.*)'))
+  local last = parseInteger(redis.call('ZRANGE', log, -1, -1, 'WITHSCORES')[2])
+  local bytes = parseInteger((redis.call('ZSCORE', log, SIZE_MEMBER) or ''):match('^%-(.*)'))
   if last and bytes and redis.call('ZCARD', log) <= 2 * LOG_CAPACITY then return last, bytes end
   redis.call('UNLINK', log)
   return 0, 0
@@ -104,7 +104,7 @@ function reads.batches()
   for offset = 0, PAGE_ITEMS - 1, step do
     local found = redis.call('ZRANGEBYSCORE', log, from, '+inf', 'WITHSCORES', 'LIMIT', offset, step)
     for index = 1, #found, 2 do
-      local text, position = found[index], whole(found[index + 1])
+      local text, position = found[index], parseInteger(found[index + 1])
       if position and #text <= MAX_BATCH_BYTES then
         page[#page + 1] = { position, text }
         bytes = bytes + #text
@@ -121,13 +121,13 @@ end
 -- Parses the calls, failures and reads at the start of a row's value. Returns zeros if the value is not a row.
 local function counts(value)
   local calls, failed, readCount = (value or ''):match('^(%d+) (%d+) (%d+) ')
-  return whole(calls) or 0, whole(failed) or 0, whole(readCount) or 0
+  return parseInteger(calls) or 0, parseInteger(failed) or 0, parseInteger(readCount) or 0
 end
 
 -- The size of a day's rows. If the stored size has been lost, assume that all rows have the maximum size.
 local function usageBytes(rows, owners)
   local maxRowBytes = 512
-  return whole(redis.call('HMGET', owners, SIZE_MEMBER)[1]) or redis.call('HLEN', rows) * maxRowBytes
+  return parseInteger(redis.call('HMGET', owners, SIZE_MEMBER)[1]) or redis.call('HLEN', rows) * maxRowBytes
 end
 
 -- Deletes the oldest days, and returns the size of the others.
@@ -155,7 +155,7 @@ local function admit(rows, owners, owner, limit, rowBytes)
   if owner == '' then
     if free <= 0 or bytes > maxBytes then return false end
   else
-    local owned = whole(redis.call('HMGET', owners, owner)[1]) or 0
+    local owned = parseInteger(redis.call('HMGET', owners, owner)[1]) or 0
     if owned >= free or bytes > maxBytes / 2 then return false end
     redis.call('HSET', owners, owner, owned + 1)
   end
@@ -169,7 +169,7 @@ function writes.add()
   checkType(owners, 'hash')
   -- If EXPIRE is denied, fail here, before writing a day that would never expire.
   redis.call('EXPIRE', rows, USAGE_LIFE)
-  local refused = {}
+  local rejected = {}
   for index = 1, #args, 7 do
     local id, label, calls, failed, readCount, owner, limit = unpack(args, index, index + 6)
     local value = redis.call('HMGET', rows, id)[1]
@@ -178,12 +178,12 @@ function writes.add()
       local fields = { digits(oldCalls + calls), digits(oldFailed + failed), digits(oldReads + readCount), label }
       redis.call('HSET', rows, id, table.concat(fields, ' '))
     else
-      refused[#refused + 1] = id
+      rejected[#rejected + 1] = id
     end
   end
   redis.call('EXPIRE', rows, USAGE_LIFE)
   redis.call('EXPIRE', owners, USAGE_LIFE)
-  return refused
+  return rejected
 end
 
 -- Returns the next cursor, and then an id and a value for each row.
@@ -223,8 +223,8 @@ end
 local function readKeyUses(key)
   checkType(key, 'string')
   local text = redis.call('GET', key) or ''
-  local isOurs = #text <= MAX_VALUE_BYTES and not text:find('[^%w+/=]')
-  return isOurs and text or ''
+  local isValid = #text <= MAX_VALUE_BYTES and not text:find('[^%w+/=]')
+  return isValid and text or ''
 end
 
 function reads.keyUses()
@@ -237,7 +237,7 @@ end
 
 function writes.replace()
   checkType(keyUsesIndex, 'zset')
-  local refused = {}
+  local rejected = {}
   for index, key in ipairs(KEYS) do
     local id, old, new = unpack(args, 3 * index - 2, 3 * index)
     if readKeyUses(key) == old then
@@ -245,10 +245,10 @@ function writes.replace()
       redis.call('ZADD', keyUsesIndex, digits(now), id)
       redis.call('EXPIRE', keyUsesIndex, KEY_USES_LIFE)
     else
-      refused[#refused + 1] = id
+      rejected[#rejected + 1] = id
     end
   end
-  return refused
+  return rejected
 end
 
 -- The budget -----------------------------------------------------------------------------------------------------------

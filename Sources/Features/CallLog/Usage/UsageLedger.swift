@@ -10,7 +10,7 @@ struct UsageLedger {
     /// Reads get new rows only below this count, which reserves room for the call rows that quota alarms need.
     static let maxRowsForReads = maxRows / 2
     /// How many clients can get an overflow row beyond `maxRows`.
-    static let maxRemainders = 1000
+    static let maxOverflowRows = 1000
 
     /// A client's reads and its calls each have their own share of the rows.
     private struct Owner: Hashable {
@@ -47,7 +47,7 @@ struct UsageLedger {
     }
 
     /// Adds one hour's requests to the local counts, and returns the increments to pass to `write`.
-    mutating func enter(_ counts: [UsageKey: UsageCounts], hour: Int) -> [UsageLabel: UsageCounts] {
+    mutating func add(_ counts: [UsageKey: UsageCounts], hour: Int) -> [UsageLabel: UsageCounts] {
         var rows: [UsageLabel: UsageCounts] = [:]
         var total = UsageCounts()
         for (key, counts) in counts {
@@ -124,9 +124,9 @@ struct UsageLedger {
     /// Returns the row limit for a label, which always admits the hours and `rest` so that daily totals are exact.
     private static func limit(for label: UsageLabel, counting counts: UsageCounts) -> Int {
         guard case .key(let key) = label, key != .rest else {
-            return maxRows + maxRemainders + BeijingDay.hourCount + 1
+            return maxRows + maxOverflowRows + BeijingDay.hourCount + 1
         }
-        if key.isOverflow { return maxRows + maxRemainders }
+        if key.isOverflow { return maxRows + maxOverflowRows }
         return counts.reads > 0 ? maxRowsForReads : maxRows
     }
 }

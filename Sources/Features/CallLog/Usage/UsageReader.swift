@@ -18,7 +18,7 @@ actor UsageReader {
     private let reads = SharedReads<BeijingDay, Result<DayUsage, StoreError>>(lifetime: .seconds(1))
     /// The decrypted labels by row id, cached because decryption is most of the work and only the counts change.
     private var labels: [BeijingDay: [String: UsageLabel]] = [:]
-    private var lastAskedAt = ContinuousClock.now
+    private var lastQueriedAt = ContinuousClock.now
 
     init(store: any TrafficStore, keyring: Keyring) {
         self.store = store
@@ -30,7 +30,7 @@ actor UsageReader {
         let age = BeijingDay(of: .now).number - day.number
         guard age <= TrafficLimits.usageDays else { return DayUsage() }
 
-        lastAskedAt = .now
+        lastQueriedAt = .now
         if labels[day] == nil, labels.count >= Self.maxDays {
             labels = [:]
         }
@@ -39,7 +39,7 @@ actor UsageReader {
 
     func evictStale() async {
         await reads.removeStale()
-        if .now - lastAskedAt > Self.idleTime {
+        if .now - lastQueriedAt > Self.idleTime {
             labels = [:]
         }
     }
@@ -50,7 +50,7 @@ actor UsageReader {
         for _ in 1...Self.maxPages {
             do {
                 let page = try await store.usage(day: day.number, cursor: cursor)
-                enter(page.rows, of: day, in: &usage)
+                add(page.rows, of: day, in: &usage)
                 cursor = page.next
             } catch {
                 return .failure(error)
@@ -60,7 +60,7 @@ actor UsageReader {
         return .success(usage)
     }
 
-    private func enter(_ rows: [UsageRow], of day: BeijingDay, in usage: inout DayUsage) {
+    private func add(_ rows: [UsageRow], of day: BeijingDay, in usage: inout DayUsage) {
         for row in rows {
             switch label(of: row, on: day) {
             case .key(let key): usage.rows[key] = row.counts

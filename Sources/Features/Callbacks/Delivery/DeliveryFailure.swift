@@ -26,7 +26,7 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case unreadable
 
     /// Whether the event was delivered, and only the reply to it was dropped.
-    package var concernsReply: Bool { [.unusableReply, .lateReply, .lateWithoutReply, .replyToRetry].contains(self) }
+    package var isReplyFailure: Bool { [.unusableReply, .lateReply, .lateWithoutReply, .replyToRetry].contains(self) }
 
     /// Whether the request reached the subscriber itself.
     ///

@@ -149,7 +149,7 @@ final class Dispatcher: Sendable {
         let sources = turn.sources.filter { hasDueEvents(for: id, in: $0) && ($0 == .disk || isOnDuty) }
         guard let source = sources.first else { return [] }
 
-        let slots = takeSlots(lane.room(at: .now), for: id, isHanging: lane.isHanging)
+        let slots = takeSlots(lane.availableSlots(at: .now), for: id, isHanging: lane.isHanging)
         guard !slots.isEmpty else { return [] }
         let events = await claim(Claim(limit: slots.count, first: turn.first), from: id, in: source)
         lane.add(events, at: .now)
@@ -186,7 +186,7 @@ final class Dispatcher: Sendable {
             try await send(event)
             return nil
         } catch {
-            monitor.noteFailure(error, of: event.subscriber)
+            monitor.recordFailure(error, of: event.subscriber)
             return error
         }
     }
@@ -202,7 +202,7 @@ final class Dispatcher: Sendable {
         let body = try await sender.send(message, eventID: event.id, to: subscriber, of: app)
         guard subscriber.replies == .ifInTime else { return }
         if case .message = PassiveReply(body: body, keys: CallbackKeys(for: subscriber, of: app)) {
-            monitor.noteReplyToRetry(from: subscriber.id)
+            monitor.recordReplyToRetry(from: subscriber.id)
         }
     }
 }

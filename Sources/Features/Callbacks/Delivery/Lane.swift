@@ -34,11 +34,11 @@ struct Lane {
     var isIdle: Bool { window.isEmpty }
 
     /// How many events to claim now.
-    func room(at now: Date) -> Int {
-        let isResting = failureCount >= Self.maxFailuresPerSecond && now.unixSeconds == failureSecond
+    func availableSlots(at now: Date) -> Int {
+        let isBackingOff = failureCount >= Self.maxFailuresPerSecond && now.unixSeconds == failureSecond
         // A claim costs the store about the same for one event as for eight.
-        let isWorthAClaim = window.room >= window.width / 2 || now >= nextPoll
-        return isWorthAClaim && !isResting ? window.room : 0
+        let shouldClaim = window.availableSlots >= window.size / 2 || now >= nextPoll
+        return shouldClaim && !isBackingOff ? window.availableSlots : 0
     }
 
     /// Adds the events that a claim returned.

@@ -15,7 +15,7 @@ final class PushSender: Sendable {
     private let logger: ThrottledLogger
     /// The counts start at zero, or Prometheus's `increase` would miss the first of each outcome.
     private let currentCounts = Mutex(["delivered": 0, "failed": 0])
-    private let underWay = Atomic(0)
+    private let inFlightCount = Atomic(0)
 
     init(maxDeliveries: Int, logger: ThrottledLogger) {
         // Use a separate DNS cache, because many subscriber hosts could evict WeChat and Redis from the shared one.
@@ -26,7 +26,7 @@ final class PushSender: Sendable {
     /// The number of delivery attempts on this node, by outcome.
     var counts: [String: Int] { currentCounts.withLock { $0 } }
 
-    var isIdle: Bool { underWay.load(ordering: .relaxed) == 0 }
+    var isIdle: Bool { inFlightCount.load(ordering: .relaxed) == 0 }
 
     /// Sends a message and returns the response body (truncated if it is long), treating any 2xx as success.
     @discardableResult
@@ -67,8 +67,8 @@ final class PushSender: Sendable {
     }
 
     private func post(_ request: CurlRequest) async throws(DeliveryFailure) -> CurlResponse {
-        underWay.add(1, ordering: .relaxed)
-        defer { underWay.subtract(1, ordering: .relaxed) }
+        inFlightCount.add(1, ordering: .relaxed)
+        defer { inFlightCount.subtract(1, ordering: .relaxed) }
 
         let response: CurlResponse
         do {

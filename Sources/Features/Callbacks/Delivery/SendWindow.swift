@@ -17,40 +17,40 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
         let lateAt: Date
     }
 
-    private let minWidth = 4
-    private let maxWidth = 16
-    private let patience = Duration.seconds(10)
+    private let minSize = 4
+    private let maxSize = 16
+    private let maxOrderingDelay = Duration.seconds(10)
     /// A round of fast responses doubles the width and so the response time, which must stay below the 60 s timeout.
     private let slowResponse = Duration.seconds(20)
 
     /// How many events may be in flight at once.
-    private(set) var width: Int
+    private(set) var size: Int
     private var unsent: [(event: Event, lateAt: Date)] = []
     private var sentAt: [Event.ID: Date] = [:]
     private var predecessor: Predecessor?
     private var wasLastResponseSlow = false
 
     package init() {
-        width = maxWidth
+        size = maxSize
     }
 
     /// Whether every event has been sent and has finished.
     var isEmpty: Bool { unsent.isEmpty && sentAt.isEmpty }
 
     /// How many more events could be sent, which is zero while any are still unsent.
-    package var room: Int { unsent.isEmpty ? width - sentAt.count : 0 }
+    package var availableSlots: Int { unsent.isEmpty ? size - sentAt.count : 0 }
 
-    /// Adds the events of one claim in order, even if there are more than `room`.
+    /// Adds the events of one claim in order, even if there are more than `availableSlots`.
     package mutating func add(_ events: [Event], receivedAt: (Event) -> Date, at now: Date) {
         // Another machine's clock may be ahead.
         let oldest = events.map(receivedAt).reduce(now, min)
-        unsent += events.map { ($0, oldest + patience.inSeconds) }
+        unsent += events.map { ($0, oldest + maxOrderingDelay.inSeconds) }
     }
 
     /// Returns the event to send now, if any, for which you must call `finish` once it succeeds or fails.
     package mutating func next(at now: Date) -> Event? {
         if let predecessor, now < predecessor.lateAt { return nil }
-        guard !unsent.isEmpty, sentAt.count < width else { return nil }
+        guard !unsent.isEmpty, sentAt.count < size else { return nil }
 
         let (event, lateAt) = unsent.removeFirst()
         predecessor = Predecessor(id: event.id, lateAt: lateAt)
@@ -60,7 +60,7 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
 
     /// Frees the place of an event that `next` returned.
     package mutating func finish(_ id: Event.ID, isDelivered: Bool, at now: Date) {
-        let wasFull = sentAt.count >= width
+        let wasFull = sentAt.count >= size
         guard let start = sentAt.removeValue(forKey: id) else { return }
         if predecessor?.id == id {
             predecessor = nil
@@ -70,10 +70,10 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
         if isDelivered {
             wasLastResponseSlow = isSlow
             if !isSlow {
-                width = min(width + 1, maxWidth)
+                size = min(size + 1, maxSize)
             }
         } else if isSlow, wasFull || wasLastResponseSlow {
-            width = max(width - 1, minWidth)
+            size = max(size - 1, minSize)
         }
     }
 }

@@ -26,7 +26,7 @@ enum Envelope {
 
     /// Whether the body is an XML document without a DOCTYPE, or a JSON object.
     static func isWellFormed(_ body: [UInt8]) -> Bool {
-        let document = content(of: body).map(harmless)
+        let document = content(of: body).map(sanitized)
         guard format(of: body) == .json else { return XMLReader.isWellFormed(document) }
         return JSON.Object(document, limit: maxJSONMembers) != nil
     }
@@ -35,7 +35,7 @@ enum Envelope {
     ///
     /// For malformed XML, it returns the fields before the error. For malformed JSON, it returns none.
     static func fields(_ names: [String], in body: [UInt8]) -> [String: String] {
-        let document = content(of: body).map(harmless)
+        let document = content(of: body).map(sanitized)
         guard format(of: body) == .json else {
             return XMLReader.texts(ofChildren: names, in: withoutUserText(document)).mapValues(\.trimmed)
         }
@@ -65,7 +65,7 @@ enum Envelope {
     ///
     /// The fields that we read are ASCII, so nothing is lost by replacing other bytes. Line breaks become spaces,
     /// because expat invokes a callback for each one.
-    private static func harmless(_ byte: UInt8) -> UInt8 {
+    private static func sanitized(_ byte: UInt8) -> UInt8 {
         if byte.isVisible { return byte }
         return whiteSpace.contains(byte) ? UInt8(ascii: " ") : UInt8(ascii: "_")
     }

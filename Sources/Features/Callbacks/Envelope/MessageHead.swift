@@ -35,7 +35,7 @@ struct MessageHead {
     var type: String { event ?? messageType ?? "unknown" }
 
     /// Whether the message matches a subscriber's `types`, which is always true if its type cannot be read.
-    func isAmong(_ types: [String]) -> Bool {
+    func matches(types: [String]) -> Bool {
         let ownTypes = [messageType, event].compactMap(\.self)
         let lacksEventName = messageType == "event" && event == nil
         if types.isEmpty || ownTypes.isEmpty || lacksEventName { return true }

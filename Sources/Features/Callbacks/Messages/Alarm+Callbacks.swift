@@ -173,7 +173,7 @@ extension Alarm {
                 en: "node \(node) cannot queue events in Redis: \(Message.inboxCause(error))",
                 zh: "节点 \(node) 无法把事件写入 Redis 队列：\(Message.inboxCause(error))"
             ),
-            consequence: withoutQueue,
+            consequence: queueOutageConsequence,
             cause: .inboxCause(error)
         )
         return Alarm(message)
@@ -195,7 +195,7 @@ extension Alarm {
                 en: "raise maxmemory, or lower cluster.redis-budget; restart the node to resume immediately",
                 zh: "请调大 maxmemory，或者调小 cluster.redis-budget；重启节点可以立即恢复写入"
             ),
-            consequence: withoutQueue
+            consequence: queueOutageConsequence
         )
         return Alarm(message)
     }
@@ -276,7 +276,7 @@ extension Alarm {
         return Alarm(message, isUrgent: true)
     }
 
-    private static let withoutQueue = Localized(
+    private static let queueOutageConsequence = Localized(
         en: "until then, events stay on the node's disk and are delivered only to subscribers with a URL",
         zh: "在此期间，事件只保存在该节点的磁盘上，只有配置了 url 的订阅方能收到"
     )

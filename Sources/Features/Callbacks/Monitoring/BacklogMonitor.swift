@@ -60,7 +60,7 @@ final class BacklogMonitor: Sendable {
     var ownReport: NodeReport { state.withLock { $0.own } }
 
     /// - Parameter isReplyMissed: Whether the push's sender has gone without the subscriber's reply.
-    func noteFailure(_ cause: DeliveryFailure, of subscriber: Subscriber.ID, isReplyMissed: Bool = false) {
+    func recordFailure(_ cause: DeliveryFailure, of subscriber: Subscriber.ID, isReplyMissed: Bool = false) {
         let failure = DatedFailure(cause: cause, at: .now)
         state.withLock { state in
             state.own.queues[subscriber, default: QueueReport()].deliveries.lastFailure = failure
@@ -70,7 +70,7 @@ final class BacklogMonitor: Sendable {
         }
     }
 
-    func noteReplyToRetry(from subscriber: Subscriber.ID) {
+    func recordReplyToRetry(from subscriber: Subscriber.ID) {
         state.withLock { $0.own.queues[subscriber, default: QueueReport()].deliveries.lastReplyToRetryAt = .now }
     }
 
@@ -80,7 +80,7 @@ final class BacklogMonitor: Sendable {
     func refresh() async {
         await purgeIfSuspended()
         await exchangeReports()
-        if await carryOutDiscardRequests() {
+        if await processDiscardRequests() {
             await exchangeReports()
         }
     }
@@ -104,7 +104,7 @@ final class BacklogMonitor: Sendable {
             do {
                 let snapshot = try await shared.exchangeReports(
                     outbox: summary.id,
-                    text: keyring.encryptReport(own.abridged)
+                    text: keyring.encryptReport(own.truncated)
                 )
                 let peers = await peers(in: snapshot, besides: PeerReport(outbox: summary.id, age: .zero, content: own))
                 overview = InboxOverview(own: own, peers: peers, redis: snapshot)
@@ -269,7 +269,7 @@ final class BacklogMonitor: Sendable {
     }
 
     /// Returns whether it has deleted anything that the requesting node is waiting to hear about.
-    private func carryOutDiscardRequests() async -> Bool {
+    private func processDiscardRequests() async -> Bool {
         let own = ownReport
         let running = [own] + overview.peers.filter(\.isRunning).map(\.content)
         let requests = Dictionary(running.flatMap(\.discardRequests).map { ($0.key, $0.value) }) { first, _ in first }

@@ -5,12 +5,12 @@ import KeeperConfiguration
 import KeeperCore
 
 extension InboxOverview {
-    static let lossMemory = Duration.seconds(3600)
+    static let lossAlarmDuration = Duration.seconds(3600)
     private static let maxWait = Duration.seconds(300)
-    private static let failureMemory = Duration.seconds(300)
+    private static let failureAlarmDuration = Duration.seconds(300)
     /// Longer than a restart takes.
-    private static let maxAbsence = Duration.seconds(60)
-    private static let alarmingPercent = 50
+    private static let maxDowntime = Duration.seconds(60)
+    private static let alarmThresholdPercent = 50
     /// A console with more would say no more.
     private static let maxAlarms = 20
 
@@ -20,11 +20,11 @@ extension InboxOverview {
         if let diskError {
             alarms.append(.outboxFailing(node, diskError))
         }
-        if Self.isWithin(Self.lossMemory, damagedAt, of: now) {
+        if Self.isWithin(Self.lossAlarmDuration, damagedAt, of: now) {
             alarms.append(.fileDamaged(node))
         }
         let percent = disk.maxBytes > 0 ? disk.bytes * 100 / disk.maxBytes : 0
-        if percent >= Self.alarmingPercent {
+        if percent >= Self.alarmThresholdPercent {
             alarms.append(.outboxFilling(node, percent: percent))
         }
         return alarms
@@ -36,18 +36,18 @@ extension InboxOverview {
         for peer in peers where peer.content.unqueuedCount > 0 {
             if peer.isReplaced {
                 alarms.append(.outboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
-            } else if peer.age >= Self.maxAbsence {
+            } else if peer.age >= Self.maxDowntime {
                 alarms.append(.eventsStranded(peer.content.node, count: peer.content.unqueuedCount))
             }
         }
         // These come last, so that many backlogs do not push a missed reply off the list.
-        var aboutBacklogs: [Alarm] = []
+        var queueAlarms: [Alarm] = []
         for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
             guard let subscriber = directory.subscriber(id) else { continue }
-            aboutBacklogs += Self.backlogAlarms(about: queue, of: subscriber, at: now)
+            queueAlarms += Self.backlogAlarms(about: queue, of: subscriber, at: now)
             alarms += Self.replyAlarm(about: queue, of: subscriber, at: now).map { [$0] } ?? []
         }
-        return Array((alarms + aboutBacklogs).sortedBySeverity.prefix(Self.maxAlarms))
+        return Array((alarms + queueAlarms).sortedBySeverity.prefix(Self.maxAlarms))
     }
 
     /// The subscribers that recently had an event which did not decrypt.
@@ -57,7 +57,7 @@ extension InboxOverview {
 
     private static func backlogAlarms(about queue: Queue, of subscriber: Subscriber, at now: Date) -> [Alarm] {
         var alarms: [Alarm] = []
-        if isWithin(lossMemory, queue.lastLostAt, of: now) {
+        if isWithin(lossAlarmDuration, queue.lastLostAt, of: now) {
             alarms.append(.eventsLost(subscriber.id, count: queue.lostCount))
         }
         if let oldest = queue.oldest {
@@ -77,20 +77,20 @@ extension InboxOverview {
     private static func replyAlarm(about queue: Queue, of subscriber: Subscriber, at now: Date) -> Alarm? {
         guard subscriber.replies != .never else { return nil }
         if let missed = recent(queue.deliveries.lastMissedReply, at: now) {
-            let weRespondedInstead = subscriber.replies == .ifInTime && (missed.concernsReply || missed == .busy)
-            return weRespondedInstead ? .replyDropped(subscriber.id, missed) : .repliesFailing(subscriber.id, missed)
+            let isReplyDropped = subscriber.replies == .ifInTime && (missed.isReplyFailure || missed == .busy)
+            return isReplyDropped ? .replyDropped(subscriber.id, missed) : .repliesFailing(subscriber.id, missed)
         }
 
         // A bot that was merely down replies to its backlog too, and `only` would not help it.
-        let hasTurnedDownAnAttempt = recent(queue.lastFailure, at: now)?.hasReachedProgram == true
-        guard hasTurnedDownAnAttempt, isWithin(failureMemory, queue.deliveries.lastReplyToRetryAt, of: now) else {
+        let hasFailedAttempt = recent(queue.lastFailure, at: now)?.hasReachedProgram == true
+        guard hasFailedAttempt, isWithin(failureAlarmDuration, queue.deliveries.lastReplyToRetryAt, of: now) else {
             return nil
         }
         return .replyDropped(subscriber.id, .replyToRetry)
     }
 
     private static func recent(_ failure: DatedFailure?, at now: Date) -> DeliveryFailure? {
-        isWithin(failureMemory, failure?.at, of: now) ? failure?.cause : nil
+        isWithin(failureAlarmDuration, failure?.at, of: now) ? failure?.cause : nil
     }
 
     private static func isWithin(_ duration: Duration, _ time: Date?, of now: Date) -> Bool {

@@ -53,9 +53,9 @@ package struct InboxOverview: Sendable {
         }
         for report in [own] + peers.filter({ !$0.isReplaced }).map(\.content) {
             for (subscriber, queue) in report.queues {
-                let beyondRedis = redis == nil ? queue.heldCount : queue.unqueuedCount
-                queues[subscriber, default: Queue()].add(queue, beyondRedis: beyondRedis)
-                unqueuedCount += beyondRedis
+                let diskOnly = redis == nil ? queue.heldCount : queue.unqueuedCount
+                queues[subscriber, default: Queue()].add(queue, diskOnly: diskOnly)
+                unqueuedCount += diskOnly
             }
         }
     }
@@ -75,7 +75,7 @@ package struct InboxOverview: Sendable {
 }
 
 extension InboxOverview.Queue {
-    fileprivate mutating func add(_ report: QueueReport, beyondRedis count: Int) {
+    fileprivate mutating func add(_ report: QueueReport, diskOnly count: Int) {
         if count > 0 {
             backlog += count
             oldest = [oldest, report.oldest].compactMap(\.self).min()

@@ -75,7 +75,7 @@ struct NodeReport: Codable, Equatable, Sendable {
     }
 
     /// The report with at most `maxPublishedQueues`: first those with unqueued or lost events, then the failing ones.
-    var abridged: NodeReport {
+    var truncated: NodeReport {
         func rank(_ queue: QueueReport) -> (Int, Date) {
             (queue.unqueuedCount + queue.lostCount, queue.deliveries.lastChange)
         }
@@ -107,14 +107,14 @@ struct PeerReport: Sendable {
     /// A stopped node is remembered for as long as its losses are an alarm, or its events may still be waiting.
     func isObsolete(given queues: [Subscriber.ID: SharedQueue.Snapshot.Queue], at now: Date) -> Bool {
         if let lostAt = content.lostAt {
-            return now > lostAt + InboxOverview.lossMemory.inSeconds
+            return now > lostAt + InboxOverview.lossAlarmDuration.inSeconds
         }
         let hasEventsInRedis = content.queues.contains { subscriber, report in
             guard let queue = queues[subscriber] else { return false }
             return report.heldCount > 0 && queue.oldest <= content.updatedAt
         }
         let hasEvents = content.unqueuedCount > 0 || hasEventsInRedis
-        return age > (hasEvents ? StoredEvent.maxAge : InboxOverview.lossMemory)
+        return age > (hasEvents ? StoredEvent.maxAge : InboxOverview.lossAlarmDuration)
     }
 
     /// The report after Redis has lost these queues, so that only the node's disk has its events.

@@ -13,10 +13,10 @@ struct RejectionWatch {
     }
 
     /// WeChat sends a push three times, so this takes two pushes at least.
-    private static let alarmingCount = 5
+    private static let alarmThreshold = 5
     /// A quiet account may get no push that ends the alarm.
-    private static let memory: TimeInterval = 3600
-    private static let overloadMemory: TimeInterval = 300
+    private static let streakTTL: TimeInterval = 3600
+    private static let overloadAlarmDuration: TimeInterval = 300
     /// An unauthenticated client can cause an alarm for every app.
     private static let maxAlarms = 20
 
@@ -24,36 +24,36 @@ struct RejectionWatch {
     private var lastOverload = Date.distantPast
 
     /// Notes that a push was rejected for lack of a slot, which is an alarm by itself because it may have been genuine.
-    mutating func noteOverload(at now: Date) {
+    mutating func recordOverload(at now: Date) {
         lastOverload = now
     }
 
-    mutating func noteRejection(_ rejection: CallbackRejection, of app: AppID, at now: Date) {
+    mutating func recordRejection(_ rejection: CallbackRejection, of app: AppID, at now: Date) {
         // Any scanner causes these.
         guard rejection != .unknownApp, rejection != .malformed else { return }
-        forgetOldStreak(of: app, at: now)
+        removeExpiredStreak(of: app, at: now)
         streaks[app] = Streak(count: (streaks[app]?.count ?? 0) + 1, last: rejection, lastAt: now)
     }
 
-    mutating func noteVerifiedPush(for app: AppID) {
+    mutating func recordVerifiedPush(for app: AppID) {
         streaks[app] = nil
     }
 
     mutating func alarms(on node: NodeName, at now: Date) -> [Alarm] {
         for app in streaks.keys {
-            forgetOldStreak(of: app, at: now)
+            removeExpiredStreak(of: app, at: now)
         }
-        let alarming = streaks.filter { $0.value.count >= Self.alarmingCount }
+        let alarming = streaks.filter { $0.value.count >= Self.alarmThreshold }
         let listed = alarming.sorted { $0.key < $1.key }.prefix(Self.maxAlarms)
         var alarms = listed.map { Alarm.pushesRejected($0.key, at: node, $0.value.last) }
-        if now < lastOverload + Self.overloadMemory {
+        if now < lastOverload + Self.overloadAlarmDuration {
             alarms.append(.pushesOverloading(node))
         }
         return alarms
     }
 
-    private mutating func forgetOldStreak(of app: AppID, at now: Date) {
-        if let streak = streaks[app], now.timeIntervalSince(streak.lastAt) > Self.memory {
+    private mutating func removeExpiredStreak(of app: AppID, at now: Date) {
+        if let streak = streaks[app], now.timeIntervalSince(streak.lastAt) > Self.streakTTL {
             streaks[app] = nil
         }
     }

@@ -21,7 +21,7 @@ package final class CallbackReceiver: Sendable {
     /// WeChat documents no limit, but its messages are a few kilobytes, and compatible mode more than doubles that.
     private static let maxBodyBytes = 256 << 10
     /// How long to delay an error: WeChat retries after its five-second timeout, but may not retry after an error.
-    private static let silence = Duration.seconds(6)
+    private static let errorDelay = Duration.seconds(6)
     /// How long a large body may take to arrive, short enough that a push which waits for its slot is still in time.
     private static let largeBodyTimeout = Duration.seconds(3)
     /// WeChat's three attempts at a push can overlap, so only copies beyond that are treated as replays.
@@ -77,7 +77,7 @@ package final class CallbackReceiver: Sendable {
         do throws(CallbackRejection) {
             let response = try Self.verifier(for: app).response(toCheck: query)
             count(Outcome.checked)
-            note(.callbackURLChecked, about: app, from: requester)
+            logThrottled(.callbackURLChecked, about: app, from: requester)
             return Self.text(response)
         } catch {
             return reject(request, because: error, app: app, from: requester)
@@ -150,7 +150,7 @@ package final class CallbackReceiver: Sendable {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
             count(Outcome.accepted)
-            broker.noteVerifiedPush(for: push.app.id)
+            broker.recordVerifiedPush(for: push.app.id)
             return Self.response(with: reply, to: push)
         case .duplicate:
             count(Outcome.duplicate)
@@ -159,7 +159,7 @@ package final class CallbackReceiver: Sendable {
             return rejectPush(request, because: .reusedSignature, app: push.app, from: requester)
         case .unanswered:
             count(Outcome.unanswered)
-            try? await Task.sleep(until: start + Self.silence)
+            try? await Task.sleep(until: start + Self.errorDelay)
             throw APIError(.serviceUnavailable, .callbackGotNoReply)
         }
     }
@@ -204,7 +204,7 @@ package final class CallbackReceiver: Sendable {
     ) async throws(APIError) -> Slots.Slot {
         if let slot = slots.take(for: holder) { return slot }
 
-        let deadline = ContinuousClock.now + Self.silence
+        let deadline = ContinuousClock.now + Self.errorDelay
         if let waitingSlot = waitingSlots.take(for: requester.address.description) {
             defer { extendLifetime(waitingSlot) }
             while .now < deadline, await Task.pause(for: .milliseconds(Int.random(in: Self.retryMilliseconds))) {
@@ -212,13 +212,13 @@ package final class CallbackReceiver: Sendable {
                 if let slot = slots.take(for: holder) { return slot }
             }
         }
-        broker.noteOverload()
+        broker.recordOverload()
         throw busyError(for: requester)
     }
 
     private func busyError(for requester: Requester) -> APIError {
         count(Outcome.busy)
-        note(.callbacksBusy, about: nil, from: requester)
+        logThrottled(.callbacksBusy, about: nil, from: requester)
         return APIError(.serviceUnavailable, .callbackGotNoReply)
     }
 
@@ -235,7 +235,7 @@ package final class CallbackReceiver: Sendable {
         from requester: Requester
     ) -> Response {
         if let app {
-            broker.noteRejection(rejection, of: app.id)
+            broker.recordRejection(rejection, of: app.id)
         }
         return reject(request, because: rejection, app: app, from: requester)
     }
@@ -247,7 +247,7 @@ package final class CallbackReceiver: Sendable {
         from requester: Requester
     ) -> Response {
         count(rejection)
-        note(rejection.message, about: app, from: requester)
+        logThrottled(rejection.message, about: app, from: requester)
         return Response(APIError(.forbidden, .callbackRejected), to: request)
     }
 
@@ -257,7 +257,7 @@ package final class CallbackReceiver: Sendable {
     }
 
     /// Logs each kind of message at most once a minute per app, with one shared limit for apps without callbacks.
-    private func note(_ message: Message, about app: App?, from requester: Requester) {
+    private func logThrottled(_ message: Message, about app: App?, from requester: Requester) {
         var metadata: Logger.Metadata = ["address": "\(requester.address)"]
         metadata["app.id"] = app.map { "\($0.id)" }
         log.warn(message, client: app?.callback == nil ? nil : app?.id.rawValue, metadata: metadata)

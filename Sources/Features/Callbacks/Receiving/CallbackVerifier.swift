@@ -9,7 +9,7 @@ struct CallbackVerifier {
     /// A plain signature does not cover the body, so an eavesdropper could reuse it with any body until it expires.
     static let maxPlainAge = Duration.seconds(300)
     /// The allowance for clock skew.
-    static let maxLead = Duration.seconds(300)
+    static let maxClockSkew = Duration.seconds(300)
     private static let maxEchoBytes = 256
 
     let keys: CallbackKeys
@@ -95,6 +95,6 @@ struct CallbackVerifier {
     ) throws(CallbackRejection) {
         guard let timestamp = query["timestamp"].flatMap({ UInt32($0) }) else { throw .malformed }
         let age = Duration.seconds(unixSeconds - Int(timestamp))
-        guard age <= maxAge, age >= .zero - maxLead else { throw .wrongTime }
+        guard age <= maxAge, age >= .zero - maxClockSkew else { throw .wrongTime }
     }
 }

@@ -21,7 +21,7 @@ struct IncomingPush {
         self.head = head
         self.keys = keys
         plainSignature = keys.cipher == nil ? query["signature"] : nil
-        let interested = app.callback?.subscribers.filter { head.isAmong($0.types) } ?? []
+        let interested = app.callback?.subscribers.filter { head.matches(types: $0.types) } ?? []
         subscribers = interested.map { subscriber in
             var subscriber = subscriber
             if subscriber.replies == .ifInTime, Self.isPayment(head) {

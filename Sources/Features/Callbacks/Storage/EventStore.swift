@@ -159,7 +159,7 @@ final class EventStore: Sendable {
 
         var changes: [Outbox.Change] = []
         for (event, status) in statuses where status == .missing {
-            changes.append(.takeBack(event.key))
+            changes.append(.markNotOffered(event.key))
             if event.subscriber == arrival.replier {
                 changes.append(.settle(.postponed(event.key, by: Claim.nodeDuration)))
             }

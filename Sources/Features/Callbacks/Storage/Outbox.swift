@@ -19,7 +19,7 @@ struct Outbox: Sendable {
         /// Redis has the event. Check again after the delay.
         case markOffered(StoredEvent.Key, checkAfter: Duration)
         /// Redis does not have the event, so an offered row is due at once.
-        case takeBack(StoredEvent.Key)
+        case markNotOffered(StoredEvent.Key)
     }
 
     enum Addition: Sendable {
@@ -254,7 +254,7 @@ struct Outbox: Sendable {
         case .markOffered(let key, let delay):
             let sql = "UPDATE event SET isOffered = 1, due = ? \(row)"
             try db.run(sql, time(in: delay), key.subscriber.queueName, key.id)
-        case .takeBack(let key):
+        case .markNotOffered(let key):
             try db.run("UPDATE event SET isOffered = 0, due = 0 \(row) AND isOffered", key.subscriber.queueName, key.id)
         }
     }

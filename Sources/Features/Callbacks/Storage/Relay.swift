@@ -10,7 +10,7 @@ final class Relay: Sendable {
     private static let checkBatchSize = 500
     private static let offerBatchSize = 100
     /// How long a queue that has rejected events is left alone, so that a large backlog does not become a large load.
-    private static let fullPause = Duration.seconds(3)
+    private static let fullQueueBackoff = Duration.seconds(3)
 
     private let store: EventStore
     private let directory: CurrentDirectory
@@ -51,7 +51,7 @@ final class Relay: Sendable {
 
         let changes = zip(rows, reply ?? rows.map { _ in .missing }).map { row, status -> Outbox.Change in
             if status == .done { return .settle(.delivered(row.key)) }
-            if status == .missing || unreadable.contains(row.key.subscriber) { return .takeBack(row.key) }
+            if status == .missing || unreadable.contains(row.key.subscriber) { return .markNotOffered(row.key) }
             return .markOffered(row.key, checkAfter: StoredEvent.backoff(receivedAt: row.receivedAt, now: .now))
         }
         guard (try? await store.outbox.apply(changes)) != nil else { return false }
@@ -76,6 +76,6 @@ final class Relay: Sendable {
 
     private func isPaused(_ subscriber: Subscriber.ID) -> Bool {
         guard let time = rejectedAt.withLock({ $0[subscriber] }) else { return false }
-        return .now < time + Self.fullPause
+        return .now < time + Self.fullQueueBackoff
     }
 }

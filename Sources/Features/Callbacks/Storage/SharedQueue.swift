@@ -52,7 +52,7 @@ package final class SharedQueue: Sendable {
     private static let script = LuaScript(PackageResources.queue_lua)
     private static let timeout = Duration.seconds(3)
     /// Longer than any failing script waits to be tried again, so that the alarm does not flap.
-    private static let rejectionMemory = Duration.seconds(10)
+    private static let rejectionTTL = Duration.seconds(10)
 
     /// A missed deadline closes its connection, so the short deadlines of pushes have one to themselves.
     private let pushConnection: FeatureConnection
@@ -98,7 +98,7 @@ package final class SharedQueue: Sendable {
 
     /// The error with which Redis has rejected a script in the last few seconds.
     var recentRejection: StoreError? {
-        guard let rejection = lastRejection.withLock({ $0 }), .now < rejection.at + Self.rejectionMemory else {
+        guard let rejection = lastRejection.withLock({ $0 }), .now < rejection.at + Self.rejectionTTL else {
             return nil
         }
         return rejection.error

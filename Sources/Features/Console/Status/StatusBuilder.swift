@@ -98,7 +98,7 @@ struct StatusBuilder {
     private func peer(from seen: SeenMember) -> StatusDocument.Peer {
         let member = seen.member
         // While the store is unavailable, its entry for this node does not reflect reloads.
-        let facts = member.incarnation == me.incarnation ? me : member
+        let details = member.incarnation == me.incarnation ? me : member
         let differences = snapshot.node.comparison.alarmsByPeer[member.name, default: []]
         return StatusDocument.Peer(
             name: member.name.rawValue,
@@ -108,10 +108,10 @@ struct StatusBuilder {
             wechat: member.reachesWeChat ? "healthy" : "unhealthy",
             appsDiffer: differences.contains { $0.kind == .appsDiffer },
             clientsDiffer: differences.contains { $0.kind == .clientsDiffer },
-            version: facts.version,
-            configuration: facts.inventoryDigest.map { String($0.rawValue.prefix(Self.configurationDigits)) },
-            startedAt: facts.startedAt.map(timeText),
-            reloadedAt: facts.reloadedAt.map(timeText)
+            version: details.version,
+            configuration: details.inventoryDigest.map { String($0.rawValue.prefix(Self.configurationDigits)) },
+            startedAt: details.startedAt.map(timeText),
+            reloadedAt: details.reloadedAt.map(timeText)
         )
     }
 

@@ -56,7 +56,7 @@ struct Call {
     /// Returns the query fields of a request, or nil if its method, path or number of fields rules out forwarding.
     static func fields(of request: Request, to path: WeChatPath, knownTo directory: Directory) -> [QueryField]? {
         guard path.isPlain, request.method == .get || request.method == .post else { return nil }
-        guard !path.holdsCredential(knownTo: directory) else { return nil }
+        guard !path.containsCredential(knownTo: directory) else { return nil }
         return QueryField.all(in: request.uri.query)
     }
 

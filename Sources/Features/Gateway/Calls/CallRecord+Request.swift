@@ -25,7 +25,7 @@ extension CallRecord {
         let directory = requester.directory
         // An expired pass is never accepted, but the failure still identifies its client.
         guard let client = details.client ?? failure?.client else { return nil }
-        let app = details.app ?? Self.app(meantBy: client, query: query, in: directory)
+        let app = details.app ?? Self.app(requestedBy: client, query: query, in: directory)
 
         self.init(at: .now, client: client, app: app?.rawValue ?? "", path: path.recorded(knownTo: directory))
         status = response.status.code
@@ -43,7 +43,7 @@ extension CallRecord {
     }
 
     /// Finds the app of a call that was rejected before the app lookup, provided that the client may use it.
-    private static func app(meantBy client: String, query: RequestParameters, in directory: Directory) -> AppID? {
+    private static func app(requestedBy client: String, query: RequestParameters, in directory: Directory) -> AppID? {
         guard let client = directory.client(id: client) else { return nil }
         return try? directory.app(id: query["from_appid"] ?? query["appid"], for: client).id
     }

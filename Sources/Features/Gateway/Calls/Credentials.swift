@@ -19,7 +19,7 @@ extension WeChatPath {
     /// Whether any segment is a key or a pass.
     ///
     /// The path must be plain (see `isPlain`).
-    func holdsCredential(knownTo directory: Directory) -> Bool {
+    func containsCredential(knownTo directory: Directory) -> Bool {
         let segments = Array(text.utf8).split(separator: UInt8(ascii: "/"))
         return segments.contains { $0.count >= Self.minKeyBytes && directory.isCredential(String(utf8: $0)) }
     }

@@ -5,8 +5,8 @@ import KeeperConfiguration
 /// One `name=value` pair of a caller's query, to be forwarded to WeChat.
 struct QueryField {
     /// The parameters that the gateway itself consumes, in their only valid spelling.
-    static let ownNames = ["access_token", "from_appid"]
-    private static let foldedOwnNames = ownNames.map(fold)
+    static let reservedNames = ["access_token", "from_appid"]
+    private static let foldedReservedNames = reservedNames.map(fold)
     /// The shortest key that the configuration accepts (see `Value.minSecretLength`).
     private static let minKeyBytes = 16
     private static let maxPhrases = 8
@@ -41,8 +41,8 @@ struct QueryField {
         return parts.map { QueryField(asSent: $0) }
     }
 
-    /// Whether the name is one of `ownNames`, in any spelling.
-    var isMeantForUs: Bool { Self.foldedOwnNames.contains(foldedName) }
+    /// Whether the name is one of `reservedNames`, in any spelling.
+    var isReserved: Bool { Self.foldedReservedNames.contains(foldedName) }
 
     /// Whether this is WeCom's `debug` flag, which exposes our request and its token.
     ///
@@ -54,7 +54,7 @@ struct QueryField {
     }
 
     /// Whether the name or the value contains a client key or a pass.
-    fileprivate func holdsCredential(knownTo directory: Directory) -> Bool {
+    fileprivate func containsCredential(knownTo directory: Directory) -> Bool {
         let candidates = Self.possibleCredentials(in: name) + Self.possibleCredentials(in: value)
         return candidates.contains(where: directory.isCredential)
     }
@@ -83,7 +83,7 @@ extension [QueryField] {
     /// SDKs send their secret or token (in fact a key or a pass) under many names, even to paths that do not need it.
     /// So we drop such a field instead of rejecting the call.
     func safeForWeChat(client: String?, directory: Directory, log: RequestLog) -> [QueryField] {
-        let safe = filter { !$0.isDebugFlag && !$0.holdsCredential(knownTo: directory) }
+        let safe = filter { !$0.isDebugFlag && !$0.containsCredential(knownTo: directory) }
         if safe.count < count {
             log.warn(.parameterDropped(client: client), client: client)
         }

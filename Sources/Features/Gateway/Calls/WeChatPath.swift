@@ -192,7 +192,7 @@ extension WeChatPath {
     }()
 
     /// The path that the caller probably meant, if its base URL lacks a segment or a slash, or has an extra segment.
-    var likelyMeant: String? {
+    var suggestedPath: String? {
         // Only a plain path is guaranteed to be cheap to hash, and every known misspelling is plain.
         if isPlain, let call = Self.firstCallsByMisspelling[text] {
             return call

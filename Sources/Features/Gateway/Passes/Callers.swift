@@ -25,7 +25,7 @@ package struct Callers: Sendable {
     }
 
     /// Identifies the client by the key or pass that it sent in place of a token.
-    package func caller(showing credential: String, from requester: Requester) throws(APIError) -> Caller {
+    package func caller(presenting credential: String, from requester: Requester) throws(APIError) -> Caller {
         let directory = requester.directory
         if let holder = requester.holder(ofKey: credential) {
             try requester.accept(as: holder)
@@ -56,7 +56,7 @@ package struct Callers: Sendable {
         from requester: Requester
     ) throws(APIError) -> Caller? {
         if let credential = query["access_token"] {
-            return try caller(showing: credential, from: requester)
+            return try caller(presenting: credential, from: requester)
         }
         if let client = try client(inHeaderOf: request, to: path, from: requester) {
             return Caller(client: client)
@@ -114,7 +114,7 @@ extension Callers: PassProvider {
         let isPass = accessToken.utf8.starts(with: Pass.prefix.utf8)
         guard isPass || directory.holder(ofKey: accessToken)?.client.can(.call) == true else { return nil }
 
-        let caller = try caller(showing: accessToken, from: request.requester)
+        let caller = try caller(presenting: accessToken, from: request.requester)
         let client = caller.client
         try limiter.admit(client, .reads)
         guard client.can(.read) || client.mayCall(path: request.path) else {

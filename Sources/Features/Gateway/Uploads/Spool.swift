@@ -46,7 +46,7 @@ extension Spool {
 
         /// Creates an empty file in the spool's folder, or throws if that fails.
         init(in spool: Spool) async throws(Message) {
-            let descriptor = try? await NIOThreadPool.singleton.runIfActive { Self.openNamelessFile(in: spool.folder) }
+            let descriptor = try? await NIOThreadPool.singleton.runIfActive { Self.openUnlinkedFile(in: spool.folder) }
             guard let descriptor else { throw spool.diskFailure }
             self.spool = spool
             self.descriptor = descriptor
@@ -86,7 +86,7 @@ extension Spool {
         }
 
         /// Creates a file and unlinks it immediately, so that it disappears even if the process is killed.
-        private static func openNamelessFile(in folder: String) -> CInt? {
+        private static func openUnlinkedFile(in folder: String) -> CInt? {
             // SAFETY: `path` ends in a null byte. `mkstemp` only replaces the Xs, and neither call keeps a pointer.
             var path = Array("\(folder)/wxkeeper-XXXXXX".utf8CString)
             let descriptor = unsafe mkstemp(&path)

@@ -9,7 +9,7 @@ import KeeperCore
 /// and contains no characters that need percent-encoding.
 struct TokenMask {
     /// A shorter prefix of the token reveals nothing, and could appear in a file by chance.
-    private static let minQuotationBytes = 16
+    private static let minMatchLength = 16
 
     private let secret: [UInt8]
 
@@ -32,7 +32,7 @@ struct TokenMask {
         var masked = bytes
         for start in masked.indices where masked[start] == secret.first {
             let matchCount = zip(masked[start...], secret).prefix(while: ==).count
-            guard matchCount >= min(secret.count, Self.minQuotationBytes) else { continue }
+            guard matchCount >= min(secret.count, Self.minMatchLength) else { continue }
             let stars = repeatElement(UInt8(ascii: "*"), count: matchCount)
             masked.replaceSubrange(start..<start + matchCount, with: stars)
         }

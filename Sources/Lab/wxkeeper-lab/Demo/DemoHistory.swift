@@ -94,6 +94,6 @@ struct DemoHistory {
             call.errcode = 43004
             call.rid = "\(seconds)-\(Crypto.randomBytes(4).hex)-\(Crypto.randomBytes(4).hex)"
         }
-        recorder.noteCall(call)
+        recorder.recordCall(call)
     }
 }

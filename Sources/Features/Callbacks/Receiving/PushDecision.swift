@@ -1,9 +1,9 @@
 import KeeperConfiguration
 
 /// Decides how to respond to a push after the attempt to store it.
-enum PushVerdict: Equatable {
+enum PushDecision: Equatable {
     /// Let the request time out, so that WeChat retries.
-    case silence
+    case noResponse
     case reusedSignature
     case duplicate
     /// Respond with `success`.
@@ -25,7 +25,7 @@ enum PushVerdict: Equatable {
         let mustBeStored = !push.queued.isEmpty || push.plainSignature != nil
 
         switch (outcome, push.replier) {
-        case (nil, _) where mustBeStored: self = .silence
+        case (nil, _) where mustBeStored: self = .noResponse
         case (.reusedSignature, _): self = .reusedSignature
         case (_, let replier?) where replier.replies == .only: self = .replyOnly(replier)
         case (.claimed, let replier?): self = .replyIfInTime(replier)

@@ -4,7 +4,7 @@ import Testing
 @testable import Callbacks
 @testable import HTTPServer
 
-@Suite struct PushVerdictTests {
+@Suite struct PushDecisionTests {
     /// A push for one subscriber, in safe mode unless `isPlain`.
     private func push(replies: Subscriber.Replies, isPlain: Bool = false, event: String? = nil) throws -> IncomingPush {
         let directory = try Directory(subscribers: "{ id: bot, url: 'http://a', replies: \(replies.rawValue) }")
@@ -17,29 +17,29 @@ import Testing
 
     @Test(arguments: [Subscriber.Replies.never, .ifInTime])
     func `a push for a queue is not acknowledged unless it is stored`(replies: Subscriber.Replies) throws {
-        #expect(PushVerdict(for: try push(replies: replies), storedAs: nil) == .silence)
+        #expect(PushDecision(for: try push(replies: replies), storedAs: nil) == .noResponse)
     }
 
     @Test func `the replier is called only for an event that was claimed for it`() throws {
         let push = try push(replies: .ifInTime)
 
-        #expect(PushVerdict(for: push, storedAs: .claimed) == .replyIfInTime(try #require(push.replier)))
-        #expect(PushVerdict(for: push, storedAs: .stored) == .success)
-        #expect(PushVerdict(for: push, storedAs: .duplicate) == .duplicate)
+        #expect(PushDecision(for: push, storedAs: .claimed) == .replyIfInTime(try #require(push.replier)))
+        #expect(PushDecision(for: push, storedAs: .stored) == .success)
+        #expect(PushDecision(for: push, storedAs: .duplicate) == .duplicate)
     }
 
     @Test(arguments: [Arrival.Outcome.stored, .duplicate, nil])
     func `replies: only calls the subscriber regardless of the storage outcome`(outcome: Arrival.Outcome?) throws {
         let push = try push(replies: .only)
 
-        #expect(PushVerdict(for: push, storedAs: outcome) == .replyOnly(try #require(push.replier)))
+        #expect(PushDecision(for: push, storedAs: outcome) == .replyOnly(try #require(push.replier)))
     }
 
     @Test func `in plain mode the replier is called only if the signature is known to be new`() throws {
         let push = try push(replies: .only, isPlain: true)
 
-        #expect(PushVerdict(for: push, storedAs: .reusedSignature) == .reusedSignature)
-        #expect(PushVerdict(for: push, storedAs: nil) == .silence)
+        #expect(PushDecision(for: push, storedAs: .reusedSignature) == .reusedSignature)
+        #expect(PushDecision(for: push, storedAs: nil) == .noResponse)
     }
 
     @Test(arguments: ["xpay_goods_deliver_notify", "xpay_subscribe_ios_refund_query_notify", "minigame_deliver_goods"])
@@ -54,10 +54,12 @@ import Testing
         let message = try push(replies: .ifInTime)
         let text = PassiveReply.message(Array("<xml/>".utf8))
 
-        #expect(PushVerdict.failure(of: text, to: message, isLate: false) == nil)
-        #expect(PushVerdict.failure(of: text, to: message, isLate: true) == .lateReply)
-        #expect(PushVerdict.failure(of: .nothing, to: message, isLate: true) == .lateWithoutReply)
-        #expect(PushVerdict.failure(of: .nothing, to: try push(replies: .ifInTime, event: "scan"), isLate: true) == nil)
-        #expect(PushVerdict.failure(of: .nothing, to: try push(replies: .only), isLate: true) == .lateReply)
+        #expect(PushDecision.failure(of: text, to: message, isLate: false) == nil)
+        #expect(PushDecision.failure(of: text, to: message, isLate: true) == .lateReply)
+        #expect(PushDecision.failure(of: .nothing, to: message, isLate: true) == .lateWithoutReply)
+        #expect(
+            PushDecision.failure(of: .nothing, to: try push(replies: .ifInTime, event: "scan"), isLate: true) == nil
+        )
+        #expect(PushDecision.failure(of: .nothing, to: try push(replies: .only), isLate: true) == .lateReply)
     }
 }

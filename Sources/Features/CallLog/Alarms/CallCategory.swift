@@ -1,16 +1,16 @@
 /// What a call says about the health of its app.
-enum CallVerdict {
+enum CallCategory {
     case success
     /// The call failed only because of the user that it was about, so the app itself works.
-    case aboutOneUser
+    case userError
     /// The path's quota is used up until the day ends or an operator resets it.
     case quotaExceeded
     /// The path was called too often in this minute or hour.
-    case tooFrequent
+    case rateLimited
     case failure
 
     /// From WeChat's list of return codes, and its API pages for messages, logins and content checks.
-    private static let errcodesAboutOneUser: Set = [
+    private static let userErrcodes: Set = [
         40_003, 46_004,  // No such user.
         43_004, 43_019, 50_005,  // The user does not follow the account, or is on its blacklist.
         43_101, 43_108,  // The user has not agreed to the message, or is being sent another one.
@@ -19,7 +19,7 @@ enum CallVerdict {
         61_010, 87_009, 87_014,  // The user has not visited lately, has an old session, or has posted risky content.
     ]
     /// From https://developer.work.weixin.qq.com/document/path/90313.
-    private static let weComErrcodesAboutOneUser: Set = [
+    private static let weComUserErrcodes: Set = [
         40_003, 40_029, 40_096, 43_004, 46_004, 60_111, 81_013, 84_061, 95_001, 95_002,
     ]
     /// Its limit of 100 a minute is for each user.
@@ -35,17 +35,17 @@ enum CallVerdict {
             self = .failure
             return
         }
-        let aboutOneUser = isWeCom ? Self.weComErrcodesAboutOneUser : Self.errcodesAboutOneUser
+        let userSpecificErrcodes = isWeCom ? Self.weComUserErrcodes : Self.userErrcodes
         self =
             switch errcode {
-            case 45_009 where isWeCom: .tooFrequent
+            case 45_009 where isWeCom: .rateLimited
             case 45_009: .quotaExceeded
             // The quota of mass messages.
             case 45_028 where !isWeCom: .quotaExceeded
-            case 45_011 where call.path == Self.loginPath: .aboutOneUser
-            case 45_011: .tooFrequent
-            case 45_033 where isWeCom: .tooFrequent
-            default: aboutOneUser.contains(errcode) ? .aboutOneUser : .failure
+            case 45_011 where call.path == Self.loginPath: .userError
+            case 45_011: .rateLimited
+            case 45_033 where isWeCom: .rateLimited
+            default: userSpecificErrcodes.contains(errcode) ? .userError : .failure
             }
     }
 }
