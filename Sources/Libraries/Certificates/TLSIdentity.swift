@@ -5,7 +5,7 @@ package struct TLSIdentity: Hashable, Sendable {
     /// Why a chain and a key cannot be used.
     package enum ValidationError: Error {
         /// The key does not belong to the first certificate of the chain.
-        case keyOfAnotherCertificate
+        case keyMismatch
         /// A certificate has an RSA key of less than 2048 bits, or is signed with SHA-1 or MD5.
         case weakCertificate
         /// The chain is empty, or BoringSSL does not support the type of its first key.
@@ -48,7 +48,7 @@ package struct TLSIdentity: Hashable, Sendable {
         do {
             _ = try makeServerContext()
         } catch NIOSSLError.failedToLoadPrivateKey {
-            throw .keyOfAnotherCertificate
+            throw .keyMismatch
         } catch {
             throw .unsupportedCertificate
         }
@@ -57,7 +57,7 @@ package struct TLSIdentity: Hashable, Sendable {
     }
 
     /// Whether the issuer of our own certificate is in the chain, or among `authorities` that the peers know already.
-    package func hasIssuer(orAmong authorities: [X509Certificate]) -> Bool {
+    package func hasIssuer(additionalAuthorities authorities: [X509Certificate]) -> Bool {
         let own = chain[0]
         return (chain + authorities).contains { own.isIssued(by: $0) }
     }

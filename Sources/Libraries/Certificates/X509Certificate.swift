@@ -36,7 +36,7 @@ package struct X509Certificate: Hashable, Sendable {
     /// Whether the certificate names `other` as its issuer, without checking the signature.
     package func isIssued(by other: X509Certificate) -> Bool {
         guard let own = Parsed(der), let issuer = Parsed(other.der) else { return false }
-        return own.namesAsIssuer(issuer)
+        return own.hasIssuer(issuer)
     }
 
     /// Whether its key and its signature are strong enough to rely on, which BoringSSL does not check.
@@ -44,7 +44,7 @@ package struct X509Certificate: Hashable, Sendable {
         guard let parsed = Parsed(der) else { return false }
 
         // A self-signed certificate is trusted because it is configured, so its signature does not matter.
-        let isSelfSigned = parsed.namesAsIssuer(parsed)
+        let isSelfSigned = parsed.hasIssuer(parsed)
         let hasStrongSignature = isSelfSigned || parsed.signatureSecurityBits >= Self.minSecurityBits
         let hasStrongKey = parsed.keySecurityBits >= Self.minSecurityBits
         return hasStrongKey && hasStrongSignature
@@ -96,7 +96,7 @@ package struct X509Certificate: Hashable, Sendable {
         return isKnown ? bits : 0
     }
 
-    func namesAsIssuer(_ other: Parsed) -> Bool {
+    func hasIssuer(_ other: Parsed) -> Bool {
         unsafe X509_NAME_cmp(X509_get_issuer_name(handle), X509_get_subject_name(other.handle)) == 0
     }
 

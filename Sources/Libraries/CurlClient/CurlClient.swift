@@ -89,7 +89,7 @@ package actor CurlClient {
         let transfer = try Transfer(request, deadline: deadline, on: thread)
         try transfer.start(addresses: addresses, keepsConnection: usesKeepAlive)
         inFlight[transfer.id] = transfer
-        await wait(for: .sendingBegun, on: transfer)
+        await wait(for: .sendingStarted, on: transfer)
 
         if transfer.error == CurlError.staleConnection {
             // Each attempt discards one stale connection, so the retries end with a new connection at the latest.
@@ -121,10 +121,10 @@ package actor CurlClient {
         knownHosts[host]?.expiry = .now + Self.addressLifetime
 
         // After half the time, fall back to the previous answer. If there is none, wait for the other half too.
-        let halfTime = request.connectTimeout / 2
-        var response = (try? await lookUp(host, within: min(halfTime, deadline - .now))) ?? []
+        let halfTimeout = request.connectTimeout / 2
+        var response = (try? await lookUp(host, within: min(halfTimeout, deadline - .now))) ?? []
         if response.isEmpty {
-            response = try await lookUp(host, within: min(halfTime, deadline - .now))
+            response = try await lookUp(host, within: min(halfTimeout, deadline - .now))
         }
 
         // libcurl does not accept an IPv6 address with a zone.
@@ -191,7 +191,7 @@ package actor CurlClient {
     /// - Returns: When the next timeout is due. We track timeouts ourselves, because libcurl's are coarse and
     ///   can get lost.
     private func performRound() -> ContinuousClock.Instant? {
-        thread.moveBytes()
+        thread.perform()
 
         let now = ContinuousClock.now
         for transfer in inFlight.values {

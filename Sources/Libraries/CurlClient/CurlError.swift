@@ -29,7 +29,7 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
     /// If this is false, no byte was sent and the request is safe to retry.
     package var wasSent: Bool
     /// Whether the process stalled while sending, so that the request may have been sent after its deadline.
-    package var mayHaveLeftLate = false
+    package var mayHaveBeenSentLate = false
 
     package init(_ cause: Cause, _ description: String, wasSent: Bool = false) {
         self.cause = cause

@@ -156,7 +156,7 @@ import Synchronization
     /// Lets libcurl do all that it can without blocking.
     ///
     /// This is where it calls the transfers' callbacks.
-    func moveBytes() {
+    func perform() {
         var runningCount: CInt = 0
         unsafe curl_multi_perform(multi, &runningCount)
     }
@@ -170,7 +170,7 @@ import Synchronization
 
     // MARK: Keep-alive connections
 
-    func noteOpened(socket: CInt) {
+    func track(socket: CInt) {
         sockets.withLock { _ = $0.insert(socket) }
     }
 

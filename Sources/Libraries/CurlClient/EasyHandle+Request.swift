@@ -6,7 +6,7 @@ extension EasyHandle {
     private static let maxIdleSeconds = 25
     private static let systemCACacheSeconds = 300
     /// Short enough that a renewed CA file takes effect within a minute.
-    private static let ownCACacheSeconds = 30
+    private static let customCACacheSeconds = 30
     /// Longer timeouts are capped at this, so that they fit into libcurl's millisecond count.
     private static let maxTimeout = Duration.seconds(86_400)
 
@@ -74,7 +74,7 @@ extension EasyHandle {
         if caFile == nil {
             try set(CURLOPT_CA_CACHE_TIMEOUT, to: Self.systemCACacheSeconds)
         } else {
-            try set(CURLOPT_CA_CACHE_TIMEOUT, to: keepsConnection ? Self.ownCACacheSeconds : 0)
+            try set(CURLOPT_CA_CACHE_TIMEOUT, to: keepsConnection ? Self.customCACacheSeconds : 0)
         }
     }
 

@@ -13,7 +13,7 @@ final class Transfer: @unchecked Sendable {
     ///
     /// The end of the transfer ends every wait.
     enum Milestone {
-        case sendingBegun
+        case sendingStarted
         /// libcurl has consumed everything that was written, or the response has to be read first.
         case readyToWrite
         case bodyReceived(atLeast: Int)
@@ -52,7 +52,7 @@ final class Transfer: @unchecked Sendable {
     /// From then on, the server may have acted on the request.
     private var wasSent = false
     /// Whether the request is known to have been sent before its deadline.
-    private var hasLeftInTime = false
+    private var wasSentInTime = false
     /// The part of the body that the task has written and libcurl has not consumed yet.
     private var unsent: ArraySlice<UInt8>
     private var expectsMoreBody: Bool
@@ -66,7 +66,7 @@ final class Transfer: @unchecked Sendable {
     /// libcurl is paused while `response.body` holds this many bytes or more.
     private var bufferLimit = CurlStream.chunkSize
     /// How many bytes of the body have yet to arrive, if that is known.
-    private var bytesToCome: Int?
+    private var remainingBytes: Int?
     /// Whether the body so far is what `CurlRequest.endsAtEarlyJSON` describes.
     private var hasEarlyJSON = false
 
@@ -104,8 +104,8 @@ final class Transfer: @unchecked Sendable {
     private var isSending: Bool { expectsMoreBody || !unsent.isEmpty }
 
     private var hasWholeBody: Bool {
-        guard let bytesToCome else { return hasEarlyJSON }
-        return bytesToCome <= 0
+        guard let remainingBytes else { return hasEarlyJSON }
+        return remainingBytes <= 0
     }
 
     // MARK: What the task does
@@ -124,7 +124,7 @@ final class Transfer: @unchecked Sendable {
 
     func hasReached(_ milestone: Milestone) -> Bool {
         switch milestone {
-        case .sendingBegun: wasSent
+        case .sendingStarted: wasSent
         case .readyToWrite: unsent.isEmpty || isBufferFull
         case .bodyReceived(let count): response.body.count >= count
         }
@@ -180,9 +180,9 @@ final class Transfer: @unchecked Sendable {
     /// Does what must not be done inside a callback: ends the transfer if it is over, and resumes the waiting task.
     func roundEnded(at now: ContinuousClock.Instant) {
         // A body that fits into one write has been sent once libcurl has consumed it and returned. The end of a longer
-        // body may still be in libcurl's buffer, so `mayHaveLeftLate` is only reliable for short requests.
+        // body may still be in libcurl's buffer, so `mayHaveBeenSentLate` is only reliable for short requests.
         if wasSent, unsent.isEmpty, now < deadline {
-            hasLeftInTime = true
+            wasSentInTime = true
         }
 
         // `adoptHead` may reject the head. Outside a callback libcurl does not notice that, so we end the transfer.
@@ -239,7 +239,7 @@ final class Transfer: @unchecked Sendable {
         response.isComplete = failure == nil
         error = failure
         error?.wasSent = wasSent
-        error?.mayHaveLeftLate = wasSent && !hasLeftInTime && .now >= deadline
+        error?.mayHaveBeenSentLate = wasSent && !wasSentInTime && .now >= deadline
         resumeWaiter()
     }
 
@@ -253,7 +253,7 @@ final class Transfer: @unchecked Sendable {
         guard head.hasEnded, !hasHead, error == nil else { return }
         do {
             response = try head.response(of: handle)
-            bytesToCome = response.contentLength
+            remainingBytes = response.contentLength
             hasHead = true
         } catch {
             self.error = error
@@ -325,7 +325,7 @@ extension Transfer {
 
     private func didOpen(socket: CInt) {
         isConnectionNew = true
-        thread.noteOpened(socket: socket)
+        thread.track(socket: socket)
     }
 
     /// Copies the next bytes of the request's body into libcurl's buffer, and returns their count.
@@ -372,16 +372,16 @@ extension Transfer {
             return Int(CURL_WRITEFUNC_PAUSE)
         }
 
-        if response.body.isEmpty, let bytesToCome {
+        if response.body.isEmpty, let remainingBytes {
             // The buffer can exceed its limit by what libcurl delivers in one call.
             let maxBufferSize = CurlStream.chunkSize + Int(CURL_MAX_WRITE_SIZE)
-            response.body.reserveCapacity(min(bytesToCome, maxBufferSize))
+            response.body.reserveCapacity(min(remainingBytes, maxBufferSize))
         }
         // SAFETY: The bytes are copied, and any memory may be read as `UInt8`.
         unsafe response.body.append(contentsOf: bytes.assumingMemoryBound(to: UInt8.self))
 
-        if let expectedCount = bytesToCome {
-            bytesToCome = expectedCount - bytes.count
+        if let expectedCount = remainingBytes {
+            remainingBytes = expectedCount - bytes.count
         } else if request.endsAtEarlyJSON, isSending, isBodySmallJSONObject {
             hasEarlyJSON = true
         }

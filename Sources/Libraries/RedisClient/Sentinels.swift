@@ -24,7 +24,7 @@
     /// The answer that we follow.
     private var accepted: Vote?
     /// Since when no sentinel has confirmed the accepted answer, or nil while one does.
-    private var disputedSince: ContinuousClock.Instant?
+    private var unconfirmedSince: ContinuousClock.Instant?
 
     nonisolated init(
         _ sentinels: [RedisEndpoint],
@@ -51,17 +51,17 @@
 
         if let accepted, latest.epoch <= accepted.epoch {
             if poll.votes.contains(accepted) {
-                disputedSince = nil
+                unconfirmedSince = nil
                 return accepted.master
             }
 
-            let disputeStart = disputedSince ?? .now
-            disputedSince = disputeStart
-            if .now < disputeStart + Self.catchUpTime { return accepted.master }
+            let since = unconfirmedSince ?? .now
+            unconfirmedSince = since
+            if .now < since + Self.catchUpTime { return accepted.master }
         }
 
         accepted = latest
-        disputedSince = nil
+        unconfirmedSince = nil
         return latest.master
     }
 

@@ -19,16 +19,16 @@ package actor SharedReads<Key: Hashable & Sendable, Value: Sendable> {
     ///
     /// - Parameters:
     ///   - key: What is read.
-    ///   - startsAnew: Whether the result must include everything that was written before this call.
+    ///   - forceRefresh: Whether the result must include everything that was written before this call.
     ///   - load: The read. It must end by itself, because a caller that is cancelled does not cancel it for the others.
     /// - Returns: What `load` has returned, for this caller or an earlier one.
     package func value(
         for key: Key,
-        startsAnew: Bool = false,
+        forceRefresh: Bool = false,
         load: @escaping @Sendable () async -> Value
     ) async -> Value {
         removeStale()
-        if let read = reads[key], !startsAnew {
+        if let read = reads[key], !forceRefresh {
             return await read.task.value
         }
 

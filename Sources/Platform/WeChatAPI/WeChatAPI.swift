@@ -36,7 +36,7 @@ package struct WeChatAPI: Sendable {
             return Self.outcome(of: kind, for: app, in: response)
         } catch {
             guard error.wasSent else { return .notSent(error.fetchFailure) }
-            return .unknown(error.fetchFailure, isLate: error.mayHaveLeftLate)
+            return .unknown(error.fetchFailure, isLate: error.mayHaveBeenSentLate)
         }
     }
 

@@ -25,8 +25,8 @@ extension AppCommand {
         func read() throws -> [String: JSONValue] {
             let token = try tokenFile.map { try Secret(file: $0, source: "--token-file") }
             let aesKey = try aesKeyFile.map { try Secret(file: $0, source: "--aes-key-file") }
-            let words = ["token": token?.reveal(), "aes-key": aesKey?.reveal(), "mode": mode]
-            return words.compactMapValues { $0.map(JSONValue.text) }
+            let values = ["token": token?.reveal(), "aes-key": aesKey?.reveal(), "mode": mode]
+            return values.compactMapValues { $0.map(JSONValue.text) }
         }
     }
 
@@ -94,8 +94,8 @@ extension AppCommand {
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            let words = ["id": id, "url": to, "client": client, "replies": replies]
-            var subscriber = words.compactMapValues { $0.map(JSONValue.text) }.merging(try keys.read()) { $1 }
+            let values = ["id": id, "url": to, "client": client, "replies": replies]
+            var subscriber = values.compactMapValues { $0.map(JSONValue.text) }.merging(try keys.read()) { $1 }
             subscriber["types"] = JSONValue(optionValues: types)
             // Without a `token`, a subscriber of the same name and destination would keep its secrets.
             subscriber["token"] = subscriber["token"] ?? .null

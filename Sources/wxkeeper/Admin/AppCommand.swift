@@ -33,7 +33,7 @@ struct AppCommand: ParsableCommand {
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            try node.print(try await node.get("/admin/apps"), describe: \AppList.consoleText)
+            try node.print(try await node.get("/admin/apps"), describe: \AppList.terminalText)
         }
     }
 
@@ -126,7 +126,7 @@ private struct AppList: Decodable {
 
     let apps: [Row]
 
-    var consoleText: String {
+    var terminalText: String {
         var table = TextTable(columns: AdminPhrase.appColumns)
         for app in apps {
             table.add(

@@ -62,8 +62,8 @@ struct AppOptions: ParsableArguments {
 
     /// The settings for which an option was given.
     func settings() throws(CommandError) -> [String: JSONValue] {
-        let words = ["name": name, "kind": kind, "corpid": corpid, "api": api, "drop-in": dropIn]
-        var settings = words.compactMapValues { $0.map(JSONValue.text) }
+        let values = ["name": name, "kind": kind, "corpid": corpid, "api": api, "drop-in": dropIn]
+        var settings = values.compactMapValues { $0.map(JSONValue.text) }
         settings["tickets"] = JSONValue(optionValues: tickets)
         settings["js-domains"] = JSONValue(optionValues: jsDomains)
         settings["publish"] = JSONValue(optionValues: publish)

@@ -37,7 +37,7 @@ struct ClientCommand: ParsableCommand {
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            try node.print(try await node.get("/admin/clients"), describe: \ClientList.consoleText)
+            try node.print(try await node.get("/admin/clients"), describe: \ClientList.terminalText)
         }
     }
 
@@ -110,8 +110,8 @@ struct ClientCommand: ParsableCommand {
                 body: ["grace": grace].compactMapValues(\.self)
             )
             try node.printChange(response) { (client: ClientReply) in
-                let oldKeyEnd = client.keys.first { $0.state == .expiring }?.until.map(localTime)
-                Terminal.error(AdminPhrase.rotatedKey(of: id, oldKeyEnd: oldKeyEnd).translated)
+                let oldKeyExpiry = client.keys.first { $0.state == .expiring }?.until.map(localTime)
+                Terminal.error(AdminPhrase.rotatedKey(of: id, oldKeyExpiry: oldKeyExpiry).translated)
                 return client.key ?? ""
             }
         }
@@ -151,7 +151,7 @@ private struct ClientList: Decodable {
     let clients: [ClientReply]
 
     /// One line for each key.
-    var consoleText: String {
+    var terminalText: String {
         var table = TextTable(columns: AdminPhrase.clientColumns)
         for client in clients {
             for key in client.keys {
@@ -160,7 +160,7 @@ private struct ClientList: Decodable {
                     client.source.rawValue,
                     client.can.joined(separator: ","),
                     client.appsText,
-                    key.consoleText,
+                    key.terminalText,
                     key.lastUseText,
                     key.seen?.map(\.address).joined(separator: ",") ?? ""
                 )
@@ -182,7 +182,7 @@ extension ClientReply {
 }
 
 extension KeyDocument {
-    fileprivate var consoleText: String {
+    fileprivate var terminalText: String {
         switch state {
         case .current: AdminPhrase.keyCurrent.translated
         case .expiring: AdminPhrase.keyExpiring(at: localTime(until ?? "")).translated
@@ -191,7 +191,7 @@ extension KeyDocument {
     }
 
     fileprivate var lastUseText: String {
-        guard seen != nil else { return AdminPhrase.useUnknown.translated }
+        guard seen != nil else { return AdminPhrase.lastUseUnknown.translated }
         return lastSeen.map(localTime) ?? "-"
     }
 }

@@ -38,13 +38,13 @@ package enum AdminPhrase {
         Localized(en: "Changed client \(id).", zh: "已修改客户端 \(id)。")
     }
 
-    /// `oldKeyEnd` is nil if the old key was revoked immediately.
-    package static func rotatedKey(of id: String, oldKeyEnd: String?) -> Localized {
-        let old = oldKeyEnd.map { Localized(en: "is valid until \($0)", zh: "将在 \($0) 失效") }
-        let fate = old ?? Localized(en: "has been revoked", zh: "已失效")
+    /// `oldKeyExpiry` is nil if the old key was revoked immediately.
+    package static func rotatedKey(of id: String, oldKeyExpiry: String?) -> Localized {
+        let old = oldKeyExpiry.map { Localized(en: "is valid until \($0)", zh: "将在 \($0) 失效") }
+        let oldKeyStatus = old ?? Localized(en: "has been revoked", zh: "已失效")
         return Localized(
-            en: "The old key of client \(id) \(fate). Save the new one now, as it will not be shown again:",
-            zh: "客户端 \(id) 的旧密钥\(fate)。新密钥只显示这一次，请立即保存："
+            en: "The old key of client \(id) \(oldKeyStatus). Save the new one now, as it will not be shown again:",
+            zh: "客户端 \(id) 的旧密钥\(oldKeyStatus)。新密钥只显示这一次，请立即保存："
         )
     }
 
@@ -66,7 +66,7 @@ package enum AdminPhrase {
     ]
 
     package static let keyCurrent = Localized(en: "current", zh: "有效")
-    package static let useUnknown = Localized(en: "unknown", zh: "未知")
+    package static let lastUseUnknown = Localized(en: "unknown", zh: "未知")
     package static let keyExpired = Localized(en: "expired", zh: "已失效")
 
     package static func keyExpiring(at time: String) -> Localized {

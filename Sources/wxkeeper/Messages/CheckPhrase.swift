@@ -44,7 +44,7 @@ package enum CheckPhrase {
         )
     }
 
-    package static func advertisesForeignHost(_ host: String) -> Localized {
+    package static func advertisesNonLocalHost(_ host: String) -> Localized {
         Localized(
             en: "node.advertise: \(host) is not an address of this machine; correct it unless you use port forwarding",
             zh: "node.advertise：\(host) 不是本机地址；如果没有做端口映射，请更正"

@@ -24,7 +24,7 @@ package enum CommandPhrase {
     )
 
     /// Quotes Redis's reply on a separate line, after our own error message.
-    package static func redisSaid(_ reply: String) -> Localized {
+    package static func redisReply(_ reply: String) -> Localized {
         Localized(en: "\n  Redis replied: \(verbatim: reply)", zh: "\n  Redis 的原始报错：\(verbatim: reply)")
     }
 
@@ -101,13 +101,13 @@ package enum CommandPhrase {
         zh: "权限不足，请改用大于 1023 的端口"
     )
 
-    package static let foreignAddress = Localized(
+    package static let nonLocalAddress = Localized(
         en: "not an address of this machine; on a cloud server, use the private one",
         zh: "不是本机地址（云服务器请填内网 IP）"
     )
 
     /// What a node with the default key prints once it listens.
-    package static func greeting(tokenCommand: String, url: String, pageKeyPath: String) -> Localized {
+    package static func greeting(tokenCommand: String, url: String, consoleKeyPath: String) -> Localized {
         Localized(
             en: """
 
@@ -115,7 +115,7 @@ package enum CommandPhrase {
 
                   \(verbatim: tokenCommand)
 
-                Console: \(url)/ (log in with the key in \(verbatim: pageKeyPath))
+                Console: \(url)/ (log in with the key in \(verbatim: consoleKeyPath))
 
                 """,
             zh: """
@@ -124,7 +124,7 @@ package enum CommandPhrase {
 
                   \(verbatim: tokenCommand)
 
-                控制台： \(url)/ （用 \(verbatim: pageKeyPath) 里的密钥登录）
+                控制台： \(url)/ （用 \(verbatim: consoleKeyPath) 里的密钥登录）
 
                 """
         )

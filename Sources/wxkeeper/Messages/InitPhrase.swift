@@ -115,7 +115,7 @@ package enum InitPhrase {
         )
     }
 
-    package static let purposeOfKeys = Localized(
+    package static let keyUsageHint = Localized(
         en: "Use app.key in your programs and admin.key for administration:",
         zh: "app.key 给业务程序用，admin.key 用于运维："
     )

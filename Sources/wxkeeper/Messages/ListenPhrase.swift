@@ -9,7 +9,7 @@ package enum ListenPhrase {
         )
     }
 
-    package static let comesAgain = Localized(en: "retrying in a minute", zh: "一分钟后重试")
+    package static let willRetry = Localized(en: "retrying in a minute", zh: "一分钟后重试")
 
     package static func programUnreachable(url: String) -> Localized {
         Localized(en: "cannot connect to \(url): start the program, or check --to", zh: "无法连接 \(url)，请启动本地程序，或核对 --to")

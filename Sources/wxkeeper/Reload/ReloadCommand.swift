@@ -36,18 +36,18 @@ struct ReloadCommand: AsyncParsableCommand {
         } catch {
             // The node should still raise its alarm for a broken file, so look for it in the default state folder.
             let defaultFolder = try Configuration.stateFolder(file: nil, environment: environment)
-            guard let verdict = try? await requestReload(in: defaultFolder) else { throw error }
-            return try report(verdict, otherwise: error)
+            guard let result = try? await requestReload(in: defaultFolder) else { throw error }
+            return try report(result, otherwise: error)
         }
         try report(await requestReload(in: stateFolder), otherwise: noNode(in: stateFolder))
     }
 
-    private func requestReload(in stateFolder: String) async throws -> ReloadVerdict {
-        let verdicts = AsyncStream.makeStream(of: ReloadVerdict?.self)
+    private func requestReload(in stateFolder: String) async throws -> ReloadResult {
+        let results = AsyncStream.makeStream(of: ReloadResult?.self)
         let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .channelOption(.allowRemoteHalfClosure, value: true)
             .channelInitializer { channel in
-                ReloadSocket.receive(ReloadVerdict.self, on: channel) { verdicts.continuation.yield($0) }
+                ReloadSocket.receive(ReloadResult.self, on: channel) { results.continuation.yield($0) }
             }
 
         let path = ReloadSocket.path(in: stateFolder)
@@ -65,19 +65,19 @@ struct ReloadCommand: AsyncParsableCommand {
         try? await channel.writeAndFlush(ByteBuffer(bytes: JSON.encode(request))).get()
         channel.close(mode: .output, promise: nil)
 
-        let verdict: ReloadVerdict? = await withTimeout(Self.timeout) {
-            for await verdict in verdicts.stream {
-                return verdict
+        let result: ReloadResult? = await withTimeout(Self.timeout) {
+            for await result in results.stream {
+                return result
             }
             return nil
         }
-        guard let verdict else { throw CommandError(.unreachable, ReloadPhrase.noResponse) }
-        return verdict
+        guard let result else { throw CommandError(.unreachable, ReloadPhrase.noResponse) }
+        return result
     }
 
-    /// Prints the verdict, and throws `notFound` if it comes from the node of another configuration.
-    private func report(_ verdict: ReloadVerdict, otherwise notFound: any Error) throws {
-        switch verdict {
+    /// Prints the result, and throws `notFound` if it comes from the node of another configuration.
+    private func report(_ result: ReloadResult, otherwise notFound: any Error) throws {
+        switch result {
         case .applied(let summary, let warnings):
             for warning in warnings {
                 Terminal.warn(warning)

@@ -3,14 +3,14 @@ package import Localization
 extension ReloadFailure {
     package var message: Message {
         switch self {
-        case .invalid(let place, let count):
+        case .invalid(let location, let count):
             let total = count > 1 ? count : nil
             return Message(
                 code: "reload-invalid",
                 severity: .info,
                 summary: Localized(
-                    en: "error at \(place)\(optional: total, prefix: " (", suffix: " in total)")",
-                    zh: "\(place) 有误\(optional: total, prefix: "（共 ", suffix: " 处）")"
+                    en: "error at \(location)\(optional: total, prefix: " (", suffix: " in total)")",
+                    zh: "\(location) 有误\(optional: total, prefix: "（共 ", suffix: " 处）")"
                 ),
                 advice: Localized(
                     en: """

@@ -2,8 +2,8 @@ package import KeeperCore
 
 /// Why a node has kept its previous configuration.
 package enum ReloadFailure: Hashable, Sendable {
-    /// `firstPlace` is the file, line and key of the first error.
-    case invalid(firstPlace: Excerpt, count: Int)
+    /// `firstLocation` is the file, line and key of the first error.
+    case invalid(firstLocation: Excerpt, count: Int)
     /// Reading the files timed out.
     case timedOut(after: Duration)
     /// The new configuration would lock every caller out.

@@ -48,7 +48,7 @@ struct ReloadListener: Service {
         for await call in calls {
             var response: [UInt8] = []
             if let request = call.request {
-                response = JSON.encode(try await verdict(for: request))
+                response = JSON.encode(try await result(for: request))
             }
             // We do not wait for the write, so a command that has been suspended cannot hold up the next one.
             call.connection.writeAndFlush(ByteBuffer(bytes: response)).whenComplete { _ in
@@ -57,7 +57,7 @@ struct ReloadListener: Service {
         }
     }
 
-    private func verdict(for request: ReloadSocket.Request) async throws -> ReloadVerdict {
+    private func result(for request: ReloadSocket.Request) async throws -> ReloadResult {
         // Two files can name the same state folder. We resolve our path each time, since Kubernetes repoints its links.
         let ownFile = try await BlockingWork.run { [configurationFile] in
             ReloadSocket.identity(ofFile: configurationFile)

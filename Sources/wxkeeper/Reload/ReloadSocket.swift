@@ -5,7 +5,7 @@ import NIOCore
 
 /// The Unix socket in `node.state` through which `wxkeeper reload` reaches a node.
 ///
-/// The command sends a `Request` and the node responds with a `ReloadVerdict`. Each is JSON, and ends when its sender
+/// The command sends a `Request` and the node responds with a `ReloadResult`. Each is JSON, and ends when its sender
 /// closes its half of the connection. The file's mode is 0600, so only root and the node's user can connect.
 enum ReloadSocket {
     struct Request: Codable, Sendable {

@@ -12,7 +12,7 @@ import ServiceLifecycle
 final class Reloader: Service {
     private struct Request {
         let language: Language
-        let reply: AsyncStream<ReloadVerdict>.Continuation
+        let reply: AsyncStream<ReloadResult>.Continuation
     }
 
     /// A hung disk must not block all later reloads or go unnoticed.
@@ -20,7 +20,7 @@ final class Reloader: Service {
     /// The maximum number of errors, and separately of warnings, that are logged or sent to the command.
     private static let maxProblems = 1000
     /// The alarm includes the location of the first error, and has to fit into the node's entry in Redis.
-    private static let maxPlaceBytes = 160
+    private static let maxLocationBytes = 160
 
     private let source: ConfigOption
     private let activeConfiguration: ActiveConfiguration
@@ -32,7 +32,7 @@ final class Reloader: Service {
     /// Holds at most two requests, because `ReloadSignal` and `ReloadListener` each wait for their result.
     private let requests = AsyncStream.makeStream(of: Request.self)
     /// Has no elements, and finishes when the node has started.
-    private let startUp = AsyncStream.makeStream(of: Never.self)
+    private let startup = AsyncStream.makeStream(of: Never.self)
 
     init(
         source: ConfigOption,
@@ -52,22 +52,22 @@ final class Reloader: Service {
 
     /// Requests wait until this is called, because a reload ends by telling systemd that the node is ready.
     func startAcceptingRequests() {
-        startUp.continuation.finish()
+        startup.continuation.finish()
     }
 
     /// Returns once the node has applied or rejected its files, and throws only if the task is cancelled.
     @discardableResult
-    func reload(respondingIn language: Language) async throws -> ReloadVerdict {
-        let (verdicts, reply) = AsyncStream.makeStream(of: ReloadVerdict.self)
+    func reload(respondingIn language: Language) async throws -> ReloadResult {
+        let (results, reply) = AsyncStream.makeStream(of: ReloadResult.self)
         requests.continuation.yield(Request(language: language, reply: reply))
-        for await verdict in verdicts {
-            return verdict
+        for await result in results {
+            return result
         }
         throw CancellationError()
     }
 
     func run() async throws {
-        for await _ in startUp.stream {}
+        for await _ in startup.stream {}
         try Task.checkCancellation()
 
         // A partly written file must not lock out all clients, or re-enable the default key.
@@ -75,24 +75,24 @@ final class Reloader: Service {
 
         for await request in requests.stream {
             Systemd.notifyReloading()
-            let verdict: ReloadVerdict
+            let result: ReloadResult
             switch try await readConfiguration() {
             case nil:
-                verdict = reject(.timedOut(after: Self.readTimeout), in: request.language)
+                result = reject(.timedOut(after: Self.readTimeout), in: request.language)
             case .failure(let error):
-                verdict = reject(error.problems, in: request.language)
+                result = reject(error.problems, in: request.language)
             case .success(let next) where requiresClients && next.clients.isEmpty:
-                verdict = reject(.noClients, in: request.language)
+                result = reject(.noClients, in: request.language)
             case .success(let next):
                 if let item = node.registryState.registry.newConflicts(with: next).first {
-                    verdict = reject(.conflict(item), in: request.language)
+                    result = reject(.conflict(item), in: request.language)
                 } else {
-                    verdict = await apply(next, in: request.language)
+                    result = await apply(next, in: request.language)
                     requiresClients = !next.clients.isEmpty
                 }
             }
             Systemd.notifyReady()
-            request.reply.yield(verdict)
+            request.reply.yield(result)
         }
     }
 
@@ -103,7 +103,7 @@ final class Reloader: Service {
         }
     }
 
-    private func apply(_ loaded: Configuration, in language: Language) async -> ReloadVerdict {
+    private func apply(_ loaded: Configuration, in language: Language) async -> ReloadResult {
         logger.logWarnings(of: loaded)
         let next = defaultClients.added(to: loaded)
         let certificateAlarms = await activeConfiguration.apply(next)
@@ -129,23 +129,23 @@ final class Reloader: Service {
         return .applied(summary: summary.text(in: language), warnings: warnings)
     }
 
-    private func reject(_ problems: [Problem], in language: Language) -> ReloadVerdict {
+    private func reject(_ problems: [Problem], in language: Language) -> ReloadResult {
         let listed = problems.prefix(Self.maxProblems)
         for problem in listed {
             logger.log(.reloadFailed(error: "\(problem)"))
         }
 
         // Keep the end of the location, because the line and the key say more than the start of a long path.
-        let firstPlace = problems.first?.location.withoutControls() ?? ""
-        let shortened = String(utf8: firstPlace.utf8.suffix(Self.maxPlaceBytes))
-        activeConfiguration.noteFailedReload(.invalid(firstPlace: Excerpt(shortened), count: problems.count))
+        let firstLocation = problems.first?.location.withoutControls() ?? ""
+        let shortened = String(utf8: firstLocation.utf8.suffix(Self.maxLocationBytes))
+        activeConfiguration.recordFailedReload(.invalid(firstLocation: Excerpt(shortened), count: problems.count))
 
         return .rejected(reasons: listed.map { $0.text(in: language) })
     }
 
-    private func reject(_ failure: ReloadFailure, in language: Language) -> ReloadVerdict {
+    private func reject(_ failure: ReloadFailure, in language: Language) -> ReloadResult {
         logger.log(.reloadFailed(cause: failure.message))
-        activeConfiguration.noteFailedReload(failure)
+        activeConfiguration.recordFailedReload(failure)
         return .rejected(reasons: [failure.message.sentence(in: language)])
     }
 }

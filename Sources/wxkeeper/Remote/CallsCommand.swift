@@ -49,7 +49,7 @@ struct CallsCommand: AsyncParsableCommand {
         guard follow else { return try node.print(await get(limit: limit), describe: describe) }
 
         var known = try await fetch(limit: max(limit, Self.followLimit))
-        try printAsTheyCame(Array(known.prefix(max(limit, 0))))
+        try printOldestFirst(Array(known.prefix(max(limit, 0))))
         // After the first response, keep following even if the node restarts.
         while true {
             try await Task.sleep(for: .seconds(1))
@@ -60,11 +60,11 @@ struct CallsCommand: AsyncParsableCommand {
                 Terminal.error(error.message)
                 continue
             }
-            let news = Self.calls(in: latest, butNotIn: known)
-            if news.count == Self.followLimit {
+            let newCalls = Self.calls(in: latest, butNotIn: known)
+            if newCalls.count == Self.followLimit {
                 Terminal.warn(TrafficPhrase.callsSkipped.translated)
             }
-            try printAsTheyCame(news)
+            try printOldestFirst(newCalls)
             known = latest
         }
     }
@@ -95,7 +95,7 @@ struct CallsCommand: AsyncParsableCommand {
     }
 
     /// Prints a line for each call, oldest first.
-    private func printAsTheyCame(_ newestFirst: [CallsDocument.Call]) throws(CommandError) {
+    private func printOldestFirst(_ newestFirst: [CallsDocument.Call]) throws(CommandError) {
         guard !newestFirst.isEmpty else { return }
         let calls = Array(newestFirst.reversed())
         let json = calls.map { String(utf8: JSON.encode($0)) }

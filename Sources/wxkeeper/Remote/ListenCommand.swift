@@ -19,9 +19,9 @@ struct ListenCommand: AsyncParsableCommand {
     private static let wait = Duration.seconds(25)
     private static let deliveryTimeout = Duration.seconds(60)
     /// How often we check whether the next event may be sent.
-    private static let turnPollPeriod = Duration.milliseconds(5)
+    private static let sendPollInterval = Duration.milliseconds(5)
     /// These mean that the node rejected the key, the app or the request, so retrying is pointless.
-    private static let finalStatuses = [400, 401, 403, 404]
+    private static let nonRetryableStatuses = [400, 401, 403, 404]
 
     @Argument(help: ArgumentHelp(en: "The app's appid.", zh: "应用的 appid。")) var appid: String
 
@@ -38,23 +38,23 @@ struct ListenCommand: AsyncParsableCommand {
         var events = try await fetch(waiting: .zero)
         Terminal.error(ListenPhrase.started(appid: appid, url: "\(target)").translated)
 
-        let open = OpenEvents()
+        let pending = PendingEvents()
         try await withThrowingDiscardingTaskGroup { group in
-            group.addTask { try await keepAcknowledging(open) }
+            group.addTask { try await keepAcknowledging(pending) }
             while true {
-                open.add(try events.map { try Delivery(of: $0, to: target) })
-                while !open.needsMore {
-                    guard let delivery = open.next() else {
-                        try await Task.sleep(for: Self.turnPollPeriod)
+                pending.add(try events.map { try Delivery(of: $0, to: target) })
+                while !pending.needsMore {
+                    guard let delivery = pending.next() else {
+                        try await Task.sleep(for: Self.sendPollInterval)
                         continue
                     }
                     let response = try await send(delivery.request, with: program)
                     group.addTask {
                         let status = try? await response.readAll(limit: delivery.request.responseLimit).status
-                        try finish(delivery.event, status: status, notingIn: open)
+                        try finish(delivery.event, status: status, in: pending)
                     }
                 }
-                events = try await fetch(skipping: open.sentIDs)
+                events = try await fetch(skipping: pending.sentIDs)
             }
         }
     }
@@ -69,35 +69,37 @@ struct ListenCommand: AsyncParsableCommand {
 
     private func fetch(waiting wait: Duration) async throws -> [EventsDocument.Event] {
         let query: KeyValuePairs<String, String?> = ["appid": appid, "wait": "\(wait.wholeSeconds)", "push": "true"]
-        let document: EventsDocument = try await askNode { try await node.get("/events", query: query, waiting: wait) }
+        let document: EventsDocument = try await requestWithRetry {
+            try await node.get("/events", query: query, waiting: wait)
+        }
         return document.events
     }
 
     /// The node redelivers an event after a minute, when a slow program may still be working on it.
-    private func fetch(skipping openIDs: Set<String>) async throws -> [EventsDocument.Event] {
-        // An open event that fails during a long poll would be skipped although it is due, and be delayed by a minute.
-        let wait = openIDs.isEmpty ? Self.wait : .seconds(1)
-        return try await fetch(waiting: wait).filter { !openIDs.contains($0.id) }
+    private func fetch(skipping pendingIDs: Set<String>) async throws -> [EventsDocument.Event] {
+        // An pending event that fails during a long poll would be skipped although it is due, and be delayed by a minute.
+        let wait = pendingIDs.isEmpty ? Self.wait : .seconds(1)
+        return try await fetch(waiting: wait).filter { !pendingIDs.contains($0.id) }
     }
 
     /// Returns once the request starts to be sent, and so waits while the program is not running.
     private func send(_ request: CurlRequest, with program: CurlClient) async throws -> CurlStream {
-        var pause = Pause()
+        var delay = RetryDelay()
         while true {
             if let stream = try? await program.open(request, before: .now + Self.deliveryTimeout) { return stream }
-            try await pause.wait(because: ListenPhrase.programUnreachable(url: "\(request.url)").translated)
+            try await delay.wait(because: ListenPhrase.programUnreachable(url: "\(request.url)").translated)
         }
     }
 
     /// Prints a line without the event's content, where `status` is nil if the program did not respond.
-    private func finish(_ event: EventsDocument.Event, status: Int?, notingIn open: OpenEvents) throws {
+    private func finish(_ event: EventsDocument.Event, status: Int?, in pending: PendingEvents) throws {
         let isDelivered = status.map((200..<300).contains) ?? false
-        open.finish(event.id, isDelivered: isDelivered)
+        pending.finish(event.id, isDelivered: isDelivered)
 
         let statusText = status?.description ?? "-"
         var words = [event.receivedAt, event.id, event.type, statusText]
         if !isDelivered {
-            words.append(ListenPhrase.comesAgain.translated)
+            words.append(ListenPhrase.willRetry.translated)
         }
 
         let fields = ["id": event.id, "received_at": event.receivedAt, "type": event.type, "status": statusText]
@@ -105,22 +107,24 @@ struct ListenCommand: AsyncParsableCommand {
     }
 
     /// Acknowledges events in the background, so that latency to the node does not delay the next event.
-    private func keepAcknowledging(_ open: OpenEvents) async throws {
+    private func keepAcknowledging(_ pending: PendingEvents) async throws {
         while true {
-            let ids = open.delivered(upTo: EventBroker.maxFetchCount)
+            let ids = pending.delivered(upTo: EventBroker.maxFetchCount)
             if ids.isEmpty {
                 try await Task.sleep(for: .milliseconds(50))
                 continue
             }
             let body = JSON.encode(EventsDocument.Acknowledgement(appid: appid, ids: ids))
-            let _: [String: Int] = try await askNode { try await node.change("POST", "/events/ack", body: body) }
-            open.noteAcknowledged(ids)
+            let _: [String: Int] = try await requestWithRetry {
+                try await node.change("POST", "/events/ack", body: body)
+            }
+            pending.markAcknowledged(ids)
         }
     }
 
     /// Retries a request while the node or its Redis is unavailable.
-    private func askNode<Body: Decodable>(_ send: () async throws -> CurlResponse) async throws -> Body {
-        var pause = Pause()
+    private func requestWithRetry<Body: Decodable>(_ send: () async throws -> CurlResponse) async throws -> Body {
+        var delay = RetryDelay()
         while true {
             var status: Int?
             do {
@@ -128,9 +132,9 @@ struct ListenCommand: AsyncParsableCommand {
                 status = response.status
                 return try node.body(of: response)
             } catch let error as CommandError {
-                let isFinal = status.map(Self.finalStatuses.contains) ?? (error.status != .unreachable)
+                let isFinal = status.map(Self.nonRetryableStatuses.contains) ?? (error.status != .unreachable)
                 if isFinal { throw error }
-                try await pause.wait(because: error.message)
+                try await delay.wait(because: error.message)
             }
         }
     }
@@ -155,17 +159,17 @@ private struct Delivery: Identifiable {
 }
 
 /// The events that have been fetched, until they have failed or the node has confirmed their acknowledgement.
-private final class OpenEvents: Sendable {
+private final class PendingEvents: Sendable {
     private struct State {
         var window = SendWindow<Delivery>()
-        var underWay: Set<String> = []
+        var inFlight: Set<String> = []
         var delivered: Set<String> = []
     }
 
     private let state = Mutex(State())
 
     /// The events that have been sent to the program.
-    var sentIDs: Set<String> { state.withLock { $0.underWay.union($0.delivered) } }
+    var sentIDs: Set<String> { state.withLock { $0.inFlight.union($0.delivered) } }
 
     /// Whether all events have been sent to the program, and it has room for another.
     var needsMore: Bool { state.withLock { $0.window.availableSlots > 0 } }
@@ -178,7 +182,7 @@ private final class OpenEvents: Sendable {
     func next() -> Delivery? {
         state.withLock { state in
             guard let delivery = state.window.next(at: .now) else { return nil }
-            state.underWay.insert(delivery.id)
+            state.inFlight.insert(delivery.id)
             return delivery
         }
     }
@@ -186,7 +190,7 @@ private final class OpenEvents: Sendable {
     func finish(_ id: String, isDelivered: Bool) {
         state.withLock { state in
             state.window.finish(id, isDelivered: isDelivered, at: .now)
-            state.underWay.remove(id)
+            state.inFlight.remove(id)
             if isDelivered {
                 state.delivered.insert(id)
             }
@@ -197,13 +201,13 @@ private final class OpenEvents: Sendable {
         state.withLock { Array($0.delivered.prefix(limit)) }
     }
 
-    func noteAcknowledged(_ ids: [String]) {
+    func markAcknowledged(_ ids: [String]) {
         state.withLock { $0.delivered.subtract(ids) }
     }
 }
 
 /// Waits a second between attempts, and prints the reason only the first time.
-private struct Pause {
+private struct RetryDelay {
     private var hasWarned = false
 
     mutating func wait(because reason: String) async throws {

@@ -131,8 +131,8 @@ struct RemoteOptions: ParsableArguments {
         }
 
         // Never send the key that a local node generated to another machine.
-        let usualStateFolder = NodeSettings.defaultState(ProcessEnvironment.variables)
-        let stateFolder = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? usualStateFolder
+        let defaultStateFolder = NodeSettings.defaultState(ProcessEnvironment.variables)
+        let stateFolder = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? defaultStateFolder
         let defaultKey = DefaultKey(path.hasPrefix("/admin/") ? .admin : .programs, stateFolder: stateFolder)
         guard node.address.isLoopback, let key = try defaultKey.load() else {
             throw CommandError(.usage, RemotePhrase.noKey)

@@ -38,6 +38,6 @@ struct StatusCommand: AsyncParsableCommand {
         if watch, !node.output.json {
             Terminal.clearScreen()
         }
-        try node.print(response, describe: \StatusDocument.consoleText)
+        try node.print(response, describe: \StatusDocument.terminalText)
     }
 }

@@ -6,8 +6,8 @@ import TokenAPI
 
 extension StatusDocument {
     /// What `wxkeeper status` prints: what is wrong, then the nodes, then the tokens.
-    var consoleText: String {
-        var paragraphs = problems.isEmpty ? [summary] : problems.map(\.consoleText)
+    var terminalText: String {
+        var paragraphs = problems.isEmpty ? [summary] : problems.map(\.terminalText)
         paragraphs.append(nodesText)
         paragraphs.append(appsText)
         return paragraphs.joined(separator: "\n\n")
@@ -45,8 +45,8 @@ extension StatusDocument {
         if peer.leader { return RemotePhrase.leader }
 
         // Without Redis the list may be stale: another node may be the leader by now, or be gone.
-        let isWithoutRedis = stale || redis == .unreachable || redis == .rejecting
-        return isWithoutRedis ? RemotePhrase.roleUnknown : RemotePhrase.follower
+        let isRedisUnavailable = stale || redis == .unreachable || redis == .rejecting
+        return isRedisUnavailable ? RemotePhrase.roleUnknown : RemotePhrase.follower
     }
 
     private var appsText: String {
@@ -73,7 +73,7 @@ extension StatusDocument {
 }
 
 extension StatusDocument.Problem {
-    fileprivate var consoleText: String {
+    fileprivate var terminalText: String {
         let label = level == .critical ? RemotePhrase.problemLabel : RemotePhrase.warningLabel
         var lines = [label.translated + summary]
 

@@ -60,7 +60,7 @@ final class ActiveConfiguration: Sendable {
     }
 
     /// Raises an alarm that lasts until the next `apply`.
-    func noteFailedReload(_ failure: ReloadFailure) {
+    func recordFailedReload(_ failure: ReloadFailure) {
         var alarm = Alarm(.reloadFailed(on: node.state.me.name, cause: failure.message), isUrgent: true)
         alarm.isLogged = false
         node.alarmBoard.set([alarm], from: Self.alarmSource)

@@ -20,23 +20,23 @@ struct DefaultClients {
         // Each node of a cluster would generate different keys. A single node that joins one keeps its existing keys.
         let mayCreate = configuration.cluster == nil
 
-        if lacksAdmin(configuration), mayCreate || adminKey.exists {
+        if needsDefaultAdmin(configuration), mayCreate || adminKey.exists {
             admin = Client(adminKey: try adminKey.loadOrCreate())
         }
-        if lacksPrograms(configuration), mayCreate || programsKey.exists {
+        if needsDefaultClient(configuration), mayCreate || programsKey.exists {
             programs = Client(defaultKey: try programsKey.loadOrCreate())
-            let pageKey = admin == nil ? programsKey : adminKey
-            greeting = Self.greeting(for: configuration, key: programsKey, pageKey: pageKey)
+            let consoleKey = admin == nil ? programsKey : adminKey
+            greeting = Self.greeting(for: configuration, key: programsKey, consoleKey: consoleKey)
         }
     }
 
     /// Adds the default clients unless the configuration has its own.
     func added(to loaded: Configuration) -> Configuration {
         var configuration = loaded
-        if let programs, lacksPrograms(loaded) {
+        if let programs, needsDefaultClient(loaded) {
             configuration.clients.append(programs)
         }
-        if let admin, lacksAdmin(loaded) {
+        if let admin, needsDefaultAdmin(loaded) {
             configuration.clients.append(admin)
         }
         return configuration
@@ -44,11 +44,11 @@ struct DefaultClients {
 
     // A file lists all of its clients or none. Without one, each of the two keys has a variable of its own.
 
-    private func lacksPrograms(_ configuration: Configuration) -> Bool {
+    private func needsDefaultClient(_ configuration: Configuration) -> Bool {
         hasFile ? configuration.clients.isEmpty : configuration.clients.allSatisfy { $0.can(.admin) }
     }
 
-    private func lacksAdmin(_ configuration: Configuration) -> Bool {
+    private func needsDefaultAdmin(_ configuration: Configuration) -> Bool {
         hasFile ? configuration.clients.isEmpty : !configuration.clients.contains { $0.can(.admin) }
     }
 
@@ -74,13 +74,13 @@ struct DefaultClients {
     }
 
     /// Names the key's file rather than the key, because standard output often ends up in a log.
-    private static func greeting(for configuration: Configuration, key: DefaultKey, pageKey: DefaultKey) -> String {
+    private static func greeting(for configuration: Configuration, key: DefaultKey, consoleKey: DefaultKey) -> String {
         let url = configuration.node.localURL.text
         var target = "/token"
         if let app = configuration.apps.first {
             target += "?appid=\(app.id.rawValue.percentEncoded())"
         }
         let command = #"curl -H "Authorization: Bearer $(cat \#(key.path.shellQuoted))" '\#(url)\#(target)'"#
-        return CommandPhrase.greeting(tokenCommand: command, url: url, pageKeyPath: pageKey.path).translated
+        return CommandPhrase.greeting(tokenCommand: command, url: url, consoleKeyPath: consoleKey.path).translated
     }
 }

@@ -62,16 +62,16 @@ struct ServeCommand: AsyncParsableCommand {
         NIOSingletons.groupLoopCountSuggestion = eventLoops
 
         // This must run before the first secret is read, so there is no logger to report a failure to yet.
-        var hasFailedToForbidDumps = false
+        var failedToDisableDumps = false
         if !inspectable {
-            hasFailedToForbidDumps = !forbidDumps()
+            failedToDisableDumps = !disableDumps()
         }
 
         let configuration = try config.load()
         let log = NodeLog(format: logFormat, node: configuration.node.id.rawValue)
         defer { log.flush() }
         let logger = log.makeLogger(level: logLevel)
-        if hasFailedToForbidDumps {
+        if failedToDisableDumps {
             logger.log(.dumpsAllowed)
         }
 
@@ -128,7 +128,7 @@ struct ServeCommand: AsyncParsableCommand {
     }
 
     /// Keeps secrets out of core dumps and backtraces, and returns false if the kernel refuses.
-    private func forbidDumps() -> Bool {
+    private func disableDumps() -> Bool {
         // Swift's crash handler would log memory contents, and delay `wxkeeper release` by seconds.
         for crash in [SIGQUIT, SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV] {
             signal(crash, SIG_DFL)

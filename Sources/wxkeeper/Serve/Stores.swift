@@ -31,7 +31,7 @@ struct Stores {
             try StateFolder.lockUntilExit(configuration.node.state)
             self.init(for: configuration.node, in: cluster, logger: logger)
         } else {
-            try self.init(alone: configuration.node, logger: logger)
+            try self.init(standalone: configuration.node, logger: logger)
         }
     }
 
@@ -55,7 +55,7 @@ struct Stores {
         registryCopy = RegistryFile(folder: node.state, cluster: cluster.name, keyring: registryKeyring)
     }
 
-    private init(alone node: NodeSettings, logger: Logger) throws(StoreError) {
+    private init(standalone node: NodeSettings, logger: Logger) throws(StoreError) {
         let folder = node.state
         let store = try FileStore(folder: folder, logger: logger)
         tokens = store

@@ -29,7 +29,7 @@ struct LiveCheck {
         }
 
         if let cluster = configuration.cluster {
-            warnIfAdvertisingForeignHost()
+            warnIfAdvertisingNonLocalHost()
             if let failure = await report("Redis", { try await checkRedis(cluster) }) {
                 failures.append(failure)
             }
@@ -67,7 +67,7 @@ struct LiveCheck {
         return response?.header("X-Wxkeeper-Node") == node.id.rawValue
     }
 
-    private func warnIfAdvertisingForeignHost() {
+    private func warnIfAdvertisingNonLocalHost() {
         let host = configuration.node.advertise.address.host
 
         // `checkPort` has already tried the host on which the node listens.
@@ -75,7 +75,7 @@ struct LiveCheck {
 
         let isOwnAddress = HostPort(host: host, port: 0).bindFailure() == nil
         if !isOwnAddress {
-            Terminal.warn(CheckPhrase.advertisesForeignHost(host).translated)
+            Terminal.warn(CheckPhrase.advertisesNonLocalHost(host).translated)
         }
     }
 

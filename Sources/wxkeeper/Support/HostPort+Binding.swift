@@ -13,7 +13,7 @@ extension HostPort {
             switch code {
             case EADDRINUSE: CommandPhrase.addressInUse
             case EACCES: CommandPhrase.privilegedPort
-            default: CommandPhrase.foreignAddress
+            default: CommandPhrase.nonLocalAddress
             }
         return CommandError(.configuration, CommandPhrase.cannotListen(on: self, reason: reason))
     }

@@ -17,21 +17,21 @@ enum PrivateFile {
         )
 
         // SAFETY: The system calls here only read the paths, and keep no pointer to them.
-        let draft = "\(path).\(Crypto.randomBytes(4).hex)"
-        let descriptor = unsafe open(draft, O_WRONLY | O_CREAT | O_EXCL, 0o600)
+        let temporaryPath = "\(path).\(Crypto.randomBytes(4).hex)"
+        let descriptor = unsafe open(temporaryPath, O_WRONLY | O_CREAT | O_EXCL, 0o600)
         guard descriptor >= 0 else { throw .cannotWrite(path) }
         defer {
             close(descriptor)
-            unsafe unlink(draft)
+            unsafe unlink(temporaryPath)
         }
 
         guard Terminal.write(text + "\n", to: descriptor) else { throw .cannotWrite(path) }
         guard fsync(descriptor) == 0 else { throw .cannotWrite(path) }
 
-        if unsafe link(draft, path) == 0 { return }
+        if unsafe link(temporaryPath, path) == 0 { return }
         guard errno != EEXIST else { throw .cannotWrite(path) }
 
         // Some shared volumes have no hard links.
-        guard unsafe rename(draft, path) == 0 else { throw .cannotWrite(path) }
+        guard unsafe rename(temporaryPath, path) == 0 else { throw .cannotWrite(path) }
     }
 }

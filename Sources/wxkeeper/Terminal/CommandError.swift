@@ -55,7 +55,7 @@ extension CommandError {
         let cause = CommandError(store: failure.error)
         var message = cause.message
         if let reply = failure.reply {
-            message += CommandPhrase.redisSaid(reply).translated
+            message += CommandPhrase.redisReply(reply).translated
         }
         self.init(cause.status, translated: message)
     }

@@ -20,7 +20,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func addingAndRemovingASubscriberPreservesTheKeysOfTheOthers() async throws {
+    @Test func addingAndRemovingASubscriberPreservesOtherSubscribersKeys() async throws {
         let keys = SimulatedKeys(token: "theProgramsToken", aesKey: nil, receiver: "wxnew")
         try await SimulatedSubscriber.run(keys: keys, behavior: SimulatedSubscriber.echo) { program in
             try await Machine.with { machine in

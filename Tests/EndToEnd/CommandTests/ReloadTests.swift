@@ -25,12 +25,12 @@ import Testing
         ("rm a.yaml", ["No such file"]),
         ("echo 'alarms：{}' >>a.yaml; export LANG=zh_CN.UTF-8", ["全角", "继续使用原配置"]),
     ])
-    func anInvalidFilePrintsTheNodesErrorsAndChangesNothing(damage: String, phrases: [String]) async throws {
+    func anInvalidFilePrintsTheNodesErrorsAndChangesNothing(edit: String, phrases: [String]) async throws {
         try await Machine.with { machine in
             try machine.configure(clientSection)
             try await machine.serve()
 
-            let result = try await machine.run("\(damage); \(reload)")
+            let result = try await machine.run("\(edit); \(reload)")
 
             #expect(result.ending == .exited(78))
             for phrase in phrases {

@@ -75,7 +75,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func alarmTestWithAFileNeedsNoNode() async throws {
+    @Test func alarmTestWithAConfigurationFileWorksWithoutANode() async throws {
         try await Machine.with { machine in
             let command = "wxkeeper alarm test --config a.yaml"
             try machine.configure()

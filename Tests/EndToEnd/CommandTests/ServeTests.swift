@@ -51,7 +51,7 @@ import WeChatSimulator
                 redis = socket.create_server(("127.0.0.1", \(redisPort)))
                 print("bound")
                 connection = redis.accept()
-                thief = socket.create_server(("127.0.0.1", \(machine.port)))
+                blocker = socket.create_server(("127.0.0.1", \(machine.port)))
                 time.sleep(600)
                 """
             try await machine.start("python3 -uc '\(script)'").waitFor("bound")
@@ -81,7 +81,7 @@ import WeChatSimulator
     @Test func aSandboxThatBlocksClone3CausesAOneLineError() async throws {
         try await Machine.with { machine in
             // glibc falls back to clone if clone3 is unavailable, so the filter blocks both.
-            try await machine.compileEarly(
+            try await machine.compilePreload(
                 """
                 struct sock_filter rules[] = {
                     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),

@@ -22,7 +22,7 @@ import Testing
     @Test(.enabled { await canUnshare() }) func sigtermBeforeMainTerminatesPID1() async throws {
         try await Machine.with { machine in
             try machine.configure()
-            try await machine.compileEarly("if (getpid() != 1) _exit(2); kill(1, SIGTERM);")
+            try await machine.compilePreload("if (getpid() != 1) _exit(2); kill(1, SIGTERM);")
 
             let node = try await machine.start("unshare -Urpf env LD_PRELOAD=./early.so wxkeeper serve --config a.yaml")
 
@@ -32,7 +32,7 @@ import Testing
 
     @Test func sigtermInterruptsAStartupThatIsBlockedOnAFile() async throws {
         try await Machine.with { machine in
-            try await machine.holdPipe("a.yaml")
+            try await machine.makeBlockingPipe("a.yaml")
             let node = try await machine.start("wxkeeper serve --inspectable --config a.yaml")
             try await waitUntilReadingConfiguration(node, on: machine)
 
@@ -47,7 +47,7 @@ import Testing
             try machine.configure()
             let node = try await machine.serve("wxkeeper serve --inspectable --config a.yaml")
             try await machine.run("rm a.yaml").checked()
-            try await machine.holdPipe("a.yaml")
+            try await machine.makeBlockingPipe("a.yaml")
             node.send(.hangUp)
             try await waitUntilReadingConfiguration(node, on: machine)
 
@@ -67,7 +67,7 @@ import Testing
     @Test func sighupBeforeMainTriggersAReload() async throws {
         try await Machine.with { machine in
             try machine.configure()
-            try await machine.compileEarly("kill(getpid(), SIGHUP);")
+            try await machine.compilePreload("kill(getpid(), SIGHUP);")
 
             let node = try await machine.start("LD_PRELOAD=./early.so wxkeeper serve --config a.yaml")
 

@@ -23,7 +23,7 @@ import Testing
         ("init --redis redis://:\(clientKey)@localhost", 64),
         ("simulate", 64),
     ])
-    func aFailureHasItsExitCodeAndEchoesNoSecret(arguments: String, status: Int) async throws {
+    func failuresUseTheRightExitCodeAndDoNotEchoSecrets(arguments: String, status: Int) async throws {
         try await Machine.with { machine in
             let result = try await machine.run("wxkeeper \(arguments)")
 

@@ -57,8 +57,8 @@ struct AddressTests {
         let afterAnswer = try await names.addresses(of: "redis", within: .seconds(60))
         #expect(afterAnswer == ["10.0.0.1"])
 
-        let afterSilence = try await names.addresses(of: "redis", within: .seconds(60))
-        #expect(afterSilence == ["10.0.0.1"])
+        let afterTimeout = try await names.addresses(of: "redis", within: .seconds(60))
+        #expect(afterTimeout == ["10.0.0.1"])
 
         await #expect(throws: HostNames.Failure.unknown) {
             try await names.addresses(of: "redis", within: .seconds(60))

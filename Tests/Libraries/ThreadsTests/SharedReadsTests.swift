@@ -8,7 +8,7 @@ import Threads
 
         #expect(await reads.value(for: "a") { 2 } == 1)
         #expect(await reads.value(for: "b") { 3 } == 3)
-        #expect(await reads.value(for: "a", startsAnew: true) { 4 } == 4)
+        #expect(await reads.value(for: "a", forceRefresh: true) { 4 } == 4)
     }
 
     @Test func `a stale result is read again`() async {

@@ -34,7 +34,7 @@ actor UsageReader {
         if labels[day] == nil, labels.count >= Self.maxDays {
             labels = [:]
         }
-        return try await reads.value(for: day, startsAnew: isUrgent) { await self.outcome(ofReading: day) }.get()
+        return try await reads.value(for: day, forceRefresh: isUrgent) { await self.outcome(ofReading: day) }.get()
     }
 
     func evictStale() async {

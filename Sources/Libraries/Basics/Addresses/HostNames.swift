@@ -133,8 +133,8 @@ extension HostNames {
         var list: UnsafeMutablePointer<addrinfo>?
         let status = unsafe getaddrinfo(host, nil, &hints, &list)
         guard status == 0 else {
-            let isDenied = status == EAI_NONAME || status == noDataStatus
-            return .failure(isDenied ? .unknown : .noResponse)
+            let isUnknownHost = status == EAI_NONAME || status == noDataStatus
+            return .failure(isUnknownHost ? .unknown : .noResponse)
         }
         defer { unsafe freeaddrinfo(list) }
 

@@ -72,7 +72,7 @@ import Threads
         guard let outcome = await pending.value(before: deadline) else { throw .timedOut }
 
         let replies = try outcome.get()
-        if replies.contains(where: \.callsForReconnect) {
+        if replies.contains(where: \.requiresReconnect) {
             needsReconnect = true
         }
         if replies.contains(where: \.isOutOfMemory) {

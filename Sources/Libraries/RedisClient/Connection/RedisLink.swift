@@ -22,7 +22,7 @@ import Threads
     }
 
     /// After a failed attempt, callers get its error for this long.
-    private static let retryPause = Duration.milliseconds(100)
+    private static let retryDelay = Duration.milliseconds(100)
 
     /// The last connection that was opened, which may have been closed since.
     package private(set) var current: RedisConnection?
@@ -112,7 +112,7 @@ import Threads
             }
             return .success(connection)
         } catch {
-            lastFailure = Failure(error: error, retryAt: .now + Self.retryPause)
+            lastFailure = Failure(error: error, retryAt: .now + Self.retryDelay)
             return .failure(error)
         }
     }

@@ -9,7 +9,7 @@ extension RedisReply {
     private static let maxErrorBytes = 400
 
     /// Whether a new connection might succeed, because it authenticates again and may reach the new master.
-    var callsForReconnect: Bool {
+    var requiresReconnect: Bool {
         guard let errorText else { return false }
         let hasCode = Self.reconnectCodes.contains { Self.error(errorText, hasCode: $0) }
         return hasCode || Self.reconnectPhrases.contains { errorText.contains($0) }

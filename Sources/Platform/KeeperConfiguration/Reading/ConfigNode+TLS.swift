@@ -22,7 +22,7 @@ extension ConfigNode {
             key("certificate").warn(.certificateExpires(lastDay: String(day)))
         }
 
-        if !identity.hasIssuer(orAmong: privateAuthorities) {
+        if !identity.hasIssuer(additionalAuthorities: privateAuthorities) {
             key("certificate").warn(.certificateWithoutChain)
         }
         return identity
@@ -72,7 +72,7 @@ extension ConfigNode {
 
     private func rejectIdentity(_ error: TLSIdentity.ValidationError) {
         switch error {
-        case .keyOfAnotherCertificate:
+        case .keyMismatch:
             key("key").reject(found: .mismatchedKey, allowed: .matchingKey)
         case .weakCertificate:
             key("certificate").reject(found: .weakCertificate, allowed: .strongCertificate)

@@ -7,7 +7,7 @@ package import Localization
 extension Alarm {
     /// A certificate that the node presents, or one in its chain, expires soon.
     package static func certificateExpiring(_ node: NodeName, _ role: CertificateRole, timeLeft: Duration) -> Alarm {
-        let time = daysOrLess(timeLeft)
+        let time = formatTimeLeft(timeLeft)
         let message = Message(
             code: "certificate-expiring",
             severity: .warning,
@@ -17,7 +17,7 @@ extension Alarm {
             ),
             advice: renewalAdvice
         )
-        var alarm = aboutExpiry(message, of: role)
+        var alarm = expiryAlarm(message, of: role)
         // The alarm starts two weeks ahead, and hourly reminders would teach people to ignore the chat.
         alarm.reminderInterval = Schedule.day
         return alarm
@@ -33,7 +33,7 @@ extension Alarm {
             ),
             advice: renewalAdvice
         )
-        var alarm = aboutExpiry(message, of: role)
+        var alarm = expiryAlarm(message, of: role)
         alarm.remedy = "expired"
         return alarm
     }
@@ -66,7 +66,7 @@ extension Alarm {
         return alarm
     }
 
-    private static func aboutExpiry(_ message: Message, of role: CertificateRole) -> Alarm {
+    private static func expiryAlarm(_ message: Message, of role: CertificateRole) -> Alarm {
         var alarm = Alarm(message, name: role.rawValue, isUrgent: true)
         alarm.subject.topic = "certificate-expiry"
         alarm.isLogged = false
@@ -81,7 +81,7 @@ extension Alarm {
         zh: "请续期证书（含中间证书）并替换文件。节点会在一分钟内自动加载，不需要重新加载配置"
     )
 
-    private static func daysOrLess(_ time: Duration) -> Localized {
+    private static func formatTimeLeft(_ time: Duration) -> Localized {
         let days = Int(time.wholeSeconds / 86_400)
         guard days >= 2 else { return Localized(en: "\(time)", zh: "\(time)") }
         return Localized(en: "\(days) days", zh: "\(days) 天")

@@ -68,7 +68,7 @@ final class CertificateWatcher: Service {
     /// Throws a `CertificateFailure` and keeps the previous certificates if the files cannot be used.
     private func renewIfChanged() async throws {
         guard let inUse = activeConfiguration.certificates(for: role) else { return }
-        let onDisk = try await readAgain(inUse)
+        let onDisk = try await reread(inUse)
 
         // Applying the same certificate again would make a new TLS context, in which no session can be resumed.
         guard onDisk != inUse else { return }
@@ -78,14 +78,14 @@ final class CertificateWatcher: Service {
         }
     }
 
-    private func readAgain(_ certificates: LoadedCertificates) async throws -> LoadedCertificates {
+    private func reread(_ certificates: LoadedCertificates) async throws -> LoadedCertificates {
         let hasTooManyHangingReads = unfinishedReads.load(ordering: .relaxed) >= Self.maxUnfinishedReads
         if hasTooManyHangingReads { throw CertificateFailure.timedOut }
 
         unfinishedReads.add(1, ordering: .relaxed)
         let result = try await BlockingWork.run(within: Self.readTimeout) { [self] in
             defer { unfinishedReads.subtract(1, ordering: .relaxed) }
-            return Result { try certificates.readAgain() }
+            return Result { try certificates.reread() }
         }
         guard let result else { throw CertificateFailure.timedOut }
         return try result.get()

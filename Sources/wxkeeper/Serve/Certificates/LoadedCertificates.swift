@@ -32,7 +32,7 @@ enum LoadedCertificates: Equatable {
     ///
     /// Symbolic links are resolved on every read. That is how Kubernetes, which swaps `..data`, and certbot, which
     /// swaps the links in `live/`, deliver a renewal.
-    func readAgain() throws(CertificateFailure) -> LoadedCertificates {
+    func reread() throws(CertificateFailure) -> LoadedCertificates {
         switch self {
         case .server(let identity):
             return .server(try Self.readIdentity(from: identity.files))
@@ -59,7 +59,7 @@ enum LoadedCertificates: Equatable {
             return try TLSIdentity(chain: chain, key: key, files: files)
         } catch {
             switch error {
-            case .keyOfAnotherCertificate: throw .keyMismatch
+            case .keyMismatch: throw .keyMismatch
             case .weakCertificate, .unsupportedCertificate: throw .unsupported
             }
         }

@@ -78,7 +78,7 @@ final class NodeLog: Sendable {
         }
 
         func log(event: LogEvent) {
-            let merged = metadata.merging(event.metadata ?? [:]) { _, ofEvent in ofEvent }
+            let merged = metadata.merging(event.metadata ?? [:]) { _, new in new }
             nodeLog.append(level: event.level, message: event.message.description, metadata: merged)
         }
     }

@@ -9,8 +9,8 @@ struct Watchdog: Service {
 
     func run() async throws {
         while true {
-            let silence = node.now - node.state.lastEventAt
-            if silence < Schedule.stuckAfter {
+            let idleTime = node.now - node.state.lastEventAt
+            if idleTime < Schedule.stuckAfter {
                 Systemd.pingWatchdog()
             }
             try await Task.sleep(for: timeout / 3)

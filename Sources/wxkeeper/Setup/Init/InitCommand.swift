@@ -35,7 +35,7 @@ struct InitCommand: AsyncParsableCommand {
     var join: String?
 
     func validate() throws {
-        if join != nil, options.describesAppOrRedis {
+        if join != nil, options.hasFirstNodeOptions {
             throw ValidationError(InitPhrase.joinWithAppOptions.translated)
         }
 
@@ -61,12 +61,12 @@ struct InitCommand: AsyncParsableCommand {
             }
 
         do {
-            try target.write(files, withheld: join == nil ? NodeFolder.clientKeyNames : [])
+            try target.write(files, hiddenFromService: join == nil ? NodeFolder.clientKeyNames : [])
             let configuration = try await check(target)
             try Terminal.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
         } catch {
             // Otherwise the next attempt would fail, because the files exist.
-            target.removeWhatWasWritten()
+            target.removeCreatedFiles()
             throw error
         }
     }
@@ -121,7 +121,7 @@ struct InitCommand: AsyncParsableCommand {
         } else {
             let readToken = "\(program) token --url \(url) --key-file \(quotedFolder)/\(NodeFolder.appKeyName)"
             let showStatus = "\(program) status --url \(url) --key-file \(quotedFolder)/\(NodeFolder.adminKeyName)"
-            paragraphs.append(InitPhrase.purposeOfKeys.translated)
+            paragraphs.append(InitPhrase.keyUsageHint.translated)
             paragraphs.append(indented(readToken, showStatus))
 
             if configuration.cluster != nil {

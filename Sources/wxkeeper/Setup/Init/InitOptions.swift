@@ -50,7 +50,7 @@ struct InitOptions: ParsableArguments {
     var id: String?
 
     /// Whether any option is given that makes sense only for the first node.
-    var describesAppOrRedis: Bool {
+    var hasFirstNodeOptions: Bool {
         [appid, kind, name, secretFile, redis, cluster].contains { $0 != nil }
     }
 }

@@ -12,7 +12,7 @@ struct NodeFolder {
     static let clientKeyNames = [appKeyName, adminKeyName]
 
     let path: String
-    private var writtenPaths: [String] = []
+    private var createdPaths: [String] = []
 
     init(path: String) {
         self.path = path
@@ -40,25 +40,25 @@ struct NodeFolder {
 
     /// Creates files that only the node's user can read, given their relative paths and contents.
     ///
-    /// `withheld` lists the files that the packaged service must not read.
-    mutating func write(_ files: [String: String], withheld: [String]) throws {
+    /// `hiddenFromService` lists the files that the packaged service must not read.
+    mutating func write(_ files: [String: String], hiddenFromService: [String]) throws {
         if !FileManager.default.fileExists(atPath: path) {
-            writtenPaths.append(path)
+            createdPaths.append(path)
         }
 
         for (name, text) in files {
             let file = "\(path)/\(name)"
             try PrivateFile.create(at: file, text: text)
-            writtenPaths.append(file)
+            createdPaths.append(file)
 
-            if isForService, !withheld.contains(name) {
-                try giveToService(name)
+            if isForService, !hiddenFromService.contains(name) {
+                try chownToServiceUser(name)
             }
         }
     }
 
-    func removeWhatWasWritten() {
-        for written in writtenPaths.reversed() {
+    func removeCreatedFiles() {
+        for written in createdPaths.reversed() {
             // Unlike FileManager, this leaves a folder alone if there is anything else in it.
             // SAFETY: `remove` only reads the path.
             unsafe remove(written)
@@ -66,7 +66,7 @@ struct NodeFolder {
     }
 
     /// The service also needs access to the subfolders that contain the file.
-    private func giveToService(_ name: String) throws {
+    private func chownToServiceUser(_ name: String) throws {
         var current = path
         for component in name.split(separator: "/") {
             current += "/\(component)"

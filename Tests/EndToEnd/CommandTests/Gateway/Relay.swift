@@ -3,10 +3,10 @@ import Testing
 
 /// A running node in front of a `ScriptedWeChat`.
 struct Relay {
-    struct ParkedUploads {
+    struct StalledUploads {
         /// The total size of the node's temporary files while the uploads were paused.
         let spooledBytes: Int
-        let answeredCount: Int
+        let successCount: Int
     }
 
     static let clients = "clients: [{ id: bot, key: { value: \(clientKey) }, apps: all, can: [call, observe] }]\n"
@@ -51,7 +51,7 @@ struct Relay {
     }
 
     /// Pauses 19 MB uploads before their last byte, measures the node's temporary files, and then completes them.
-    func parkUploads(_ count: Int, seconds: Int = 2) async throws -> ParkedUploads {
+    func stallUploads(_ count: Int, seconds: Int = 2) async throws -> StalledUploads {
         try wechat.stub("upload", "{}")
         let script = """
             import glob, http.client, os, time
@@ -67,11 +67,11 @@ struct Relay {
             print(sum(upload.getresponse().read() == b"{}" for upload in uploads))
             """
         let numbers = try await ProcessResult(running: "python3", ["-c", script]).checked().split(separator: "\n")
-        return try ParkedUploads(spooledBytes: #require(Int(numbers[0])), answeredCount: #require(Int(numbers[1])))
+        return try StalledUploads(spooledBytes: #require(Int(numbers[0])), successCount: #require(Int(numbers[1])))
     }
 
     /// Returns the CPU time that the node has used.
-    func processorSeconds() async throws -> Double {
+    func cpuSeconds() async throws -> Double {
         // Fields 14 and 15 are the user and system times, in hundredths of a second; see proc(5).
         let ticks = try await machine.run("awk '{ printf $14 + $15 }' /proc/\(node.processID)/stat").checked()
         return try #require(Double(ticks)) / 100

@@ -6,12 +6,12 @@ import Testing
     @Test func combiningMarksInADownloadUseLittleCPU() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("get", #"{"a\#(hostileMarks)":1}"#)
-            let before = try await relay.processorSeconds()
+            let before = try await relay.cpuSeconds()
             for _ in 1...3 {
                 let status = try await relay.call("get").prefix(12)
                 #expect(status == "HTTP/1.1 200")
             }
-            #expect(try await relay.processorSeconds() - before < 1.5)
+            #expect(try await relay.cpuSeconds() - before < 1.5)
         }
     }
 

@@ -81,7 +81,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aFileDoesNotClearAnAlarmAndTheAlarmHasNoLink() async throws {
+    @Test func anAlarmOmitsLinksAndIsNotClearedByAFileDownload() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("list", headers: ["Content-Type: text/plain"], Self.rejection)
             _ = try await relay.call("list")
@@ -106,10 +106,10 @@ import WeChatSimulator
 
     @Test func stalledUploadsShareTheSpoolLimitAndAllSucceed() async throws {
         try await Relay.with { relay in
-            let uploads = try await relay.parkUploads(8)
+            let uploads = try await relay.stallUploads(8)
 
             #expect((40 << 20...100 << 20).contains(uploads.spooledBytes))
-            #expect(uploads.answeredCount == 8)
+            #expect(uploads.successCount == 8)
             try await relay.node.waitFor("gateway.spool-full")
         }
     }
@@ -117,20 +117,20 @@ import WeChatSimulator
     @Test(.enabled { await canUnshare() }) func uploadsLeaveRoomOnASmallDisk() async throws {
         let mount = #"mkdir disk && mount -t tmpfs -o size=30m none disk && TMPDIR=disk exec "$@""#
         try await Relay.with(launcher: "unshare -Urm sh -c '\(mount)' sh") { relay in
-            let uploads = try await relay.parkUploads(1)
+            let uploads = try await relay.stallUploads(1)
 
             #expect(uploads.spooledBytes == 0)
-            #expect(uploads.answeredCount == 1)
+            #expect(uploads.successCount == 1)
         }
     }
 
     // MARK: Timeouts
 
-    @Test(arguments: ["mute=20", "deaf=20"])
-    func aCallReturns504IfWeChatDoesNotRespondWithinTheCallTimeout(silence: String) async throws {
+    @Test(arguments: ["responseDelay=20", "readDelay=20"])
+    func aCallReturns504IfWeChatDoesNotRespondWithinTheCallTimeout(delay: String) async throws {
         try await Relay.with(wechat: "call-timeout: 1s") { relay in
             try relay.wechat.stub("upload", "{}")
-            let response = try await relay.upload("upload?\(silence)")
+            let response = try await relay.upload("upload?\(delay)")
 
             #expect(response.hasPrefix("HTTP/1.1 504"))
             #expect(response.contains("no data for 1s"))
@@ -140,18 +140,18 @@ import WeChatSimulator
     @Test func aSlowUploadDoesNotCountTowardTheCallTimeout() async throws {
         try await Relay.with(wechat: "call-timeout: 2s") { relay in
             try relay.wechat.stub("upload", "{}")
-            #expect(try await relay.parkUploads(1, seconds: 4).answeredCount == 1)
+            #expect(try await relay.stallUploads(1, seconds: 4).successCount == 1)
         }
     }
 
     @Test(.enabled(if: isLongRun)) func byDefaultCallsSurviveAFortySecondStallAndAShutdown() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("upload", "{}")
-            async let mute = relay.upload("upload?mute=40")
-            async let deaf = relay.upload("upload?deaf=40")
+            async let slowResponse = relay.upload("upload?responseDelay=40")
+            async let slowRead = relay.upload("upload?readDelay=40")
             try await eventually("both calls arrive") { relay.wechat.calls(of: "upload") == 2 }
             relay.node.send(.terminate)
-            let responses = try await [mute, deaf]
+            let responses = try await [slowResponse, slowRead]
             #expect(responses.allSatisfy { $0.hasSuffix("\r\n\r\n{}") }, "\(responses)")
         }
     }

@@ -3,8 +3,8 @@ import TestSupport
 
 /// A stub WeChat server that responds with arbitrary bytes, including invalid HTTP.
 ///
-/// The last path component selects the response. `deaf=N` in the query delays reading the body by N seconds,
-/// and `mute=N` delays the response.
+/// The last path component selects the response. `readDelay=N` in the query delays reading the body by N seconds,
+/// and `responseDelay=N` delays the response.
 struct ScriptedWeChat {
     private static let script = """
         import http.client, socketserver, sys, time, urllib.parse
@@ -15,9 +15,9 @@ struct ScriptedWeChat {
                 query = dict(urllib.parse.parse_qsl(url.query))
                 headers = http.client.parse_headers(self.rfile)
                 print("called", name, flush=True)
-                time.sleep(float(query.get("deaf", 0)))
+                time.sleep(float(query.get("readDelay", 0)))
                 self.rfile.read(int(headers.get("Content-Length", 0)))
-                time.sleep(float(query.get("mute", 0)))
+                time.sleep(float(query.get("responseDelay", 0)))
                 self.wfile.write(open(sys.argv[2] + name, "rb").read())
         socketserver.ThreadingTCPServer.allow_reuse_address = True
         socketserver.ThreadingTCPServer.request_queue_size = 64

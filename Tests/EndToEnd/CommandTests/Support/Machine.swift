@@ -76,13 +76,13 @@ struct Machine {
     }
 
     /// Simulates a hung disk with a named pipe whose writer never writes.
-    func holdPipe(_ name: String) async throws {
+    func makeBlockingPipe(_ name: String) async throws {
         let writer = try await start("sh -c 'mkfifo \(name) && exec 3<>\(name) && echo holding && exec sleep 600'")
         try await writer.waitFor("holding")
     }
 
     /// Compiles C statements into `early.so`, which runs them before `main` when it is preloaded.
-    func compileEarly(_ statements: String) async throws {
+    func compilePreload(_ statements: String) async throws {
         let source = """
             #include <errno.h>
             #include <linux/filter.h>

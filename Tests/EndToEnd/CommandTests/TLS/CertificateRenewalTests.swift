@@ -30,7 +30,7 @@ import WeChatSimulator
             try await node.makeCertificate("new")
             try await node.machine.mountCertificate("new")
 
-            try await node.waitUntilShowing("new")
+            try await node.waitUntilServing("new")
             try await machine.run("touch renewed")
             try await caller.waitFor("after 200")
         }
@@ -43,7 +43,7 @@ import WeChatSimulator
             try await node.makeCertificate("new")
             try await node.machine.mountCertificate("new")
 
-            try await node.waitUntilShowing("new")
+            try await node.waitUntilServing("new")
             #expect(try await node.read("/status").contains("everything is working"))
         }
     }
@@ -81,24 +81,24 @@ import WeChatSimulator
             // certbot updates the two symlinks one at a time.
             try await node.machine.run("ln -sf ../new.pem tls/tls.crt").checked()
             try await node.waitUntil("/status", contains: "the private key does not match the certificate")
-            #expect(try await node.isShowing("old"))
+            #expect(try await node.isServing("old"))
             #expect(try await node.read("/metrics").contains(#"wxkeeper_alarms{kind="certificate-unusable"} 1"#))
 
             try await node.machine.run("ln -sf ../new.pem.key tls/tls.key").checked()
-            try await node.waitUntilShowing("new")
+            try await node.waitUntilServing("new")
             try await node.waitUntil("/status", contains: "everything is working")
         }
     }
 
     @Test func aFileThatHangsIsReportedAndDoesNotStopTheNextRenewal() async throws {
         try await TLSNode.with { node in
-            try await node.machine.holdPipe("pipe")
+            try await node.machine.makeBlockingPipe("pipe")
             try await node.machine.run("ln -sf ../pipe tls/tls.crt").checked()
             try await node.waitUntil("/status", contains: "reading the files timed out")
 
             try await node.makeCertificate("new")
             try await node.machine.mountCertificate("new")
-            try await node.waitUntilShowing("new")
+            try await node.waitUntilServing("new")
 
             node.process.send(.terminate)
             #expect(try await node.process.ended() == .exited(0))
@@ -114,7 +114,7 @@ import WeChatSimulator
             try await node.makeCertificate("new")
             try await node.machine.run("cp new.pem other.pem && cp new.pem.key other.pem.key").checked()
 
-            try await node.waitUntilShowing("new")
+            try await node.waitUntilServing("new")
         }
     }
 

@@ -5,14 +5,14 @@ import Testing
 ///
 /// The system's OpenSSL configuration could disable those groups and hide a bug, so these tests run without it.
 @Suite(.serialized) struct KeyExchangeTests {
-    private static let withoutSettings = "OPENSSL_CONF=/dev/null"
+    private static let noOpenSSLConfig = "OPENSSL_CONF=/dev/null"
     /// RSA, since TLS 1.2 has no DHE with other keys.
     private static let key = "rsa:2048"
 
     @Test func theServerNegotiatesOnlyCheapCurves() async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: Self.key)
-            try await machine.start("\(Self.withoutSettings) wxkeeper serve --config a.yaml").waitFor("code=listening")
+            try await machine.start("\(Self.noOpenSSLConfig) wxkeeper serve --config a.yaml").waitFor("code=listening")
 
             for offer in ["ffdhe8192", "ffdhe4096", "ffdhe2048", "P-521", "X448"] {
                 let ending = try await connect(to: machine, "-tls1_3 -groups \(offer)").ending
@@ -39,7 +39,7 @@ import Testing
     }
 
     private func connect(to machine: Machine, _ options: String) async throws -> ProcessResult {
-        try await machine.run("\(Self.withoutSettings) openssl s_client -connect \(machine.address) \(options)")
+        try await machine.run("\(Self.noOpenSSLConfig) openssl s_client -connect \(machine.address) \(options)")
     }
 
     /// Runs `check --live` against a server with the given options, and checks the handshake result that it logs.
@@ -48,10 +48,10 @@ import Testing
             try await machine.makeCertificate(key: Self.key)
             let address = "127.0.0.1:\(try machine.sandbox.port())"
             let options = "-rev -accept \(address) -cert pem -key key \(serverOptions)"
-            let server = try await machine.start("\(Self.withoutSettings) stdbuf -oL openssl s_server \(options)")
+            let server = try await machine.start("\(Self.noOpenSSLConfig) stdbuf -oL openssl s_server \(options)")
             try await server.waitFor("ACCEPT")
 
-            var variables = Self.withoutSettings
+            var variables = Self.noOpenSSLConfig
             if scheme == "rediss" {
                 let redis = "redis: 'rediss://\(address)', redis-tls: { ca: pem }"
                 try machine.configure("cluster: { \(redis), secret: { value: \(appSecret) } }")

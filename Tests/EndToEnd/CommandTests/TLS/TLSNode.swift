@@ -57,13 +57,13 @@ struct TLSNode {
     }
 
     /// Whether a new connection gets this certificate.
-    func isShowing(_ name: String) async throws -> Bool {
+    func isServing(_ name: String) async throws -> Bool {
         try await machine.run("curl -sf --cacert \(name).pem https://\(machine.address)/livez").ending == .exited(0)
     }
 
-    func waitUntilShowing(_ name: String) async throws {
+    func waitUntilServing(_ name: String) async throws {
         try await eventually("the node serves \(name).pem", every: .milliseconds(500)) {
-            try await isShowing(name)
+            try await isServing(name)
         }
     }
 

@@ -1,5 +1,5 @@
 /// A node's response to `wxkeeper reload`, already in the caller's language.
-enum ReloadVerdict: Codable, Sendable {
+enum ReloadResult: Codable, Sendable {
     case applied(summary: String, warnings: [String])
     /// Nothing has changed.
     case rejected(reasons: [String])
