@@ -3,7 +3,7 @@ import Basics
 import CLinux
 import Glibc
 
-/// Prepares the process and runs the command in a task, which leaves the main thread free for `StopSignals`.
+/// Sets up the process and runs the command in a task, leaving the main thread free for `StopSignals`.
 ///
 /// Commands end with `_exit`, because exit handlers would tear down OpenSSL while other threads still use it. Only help
 /// and usage errors end with ArgumentParser's `exit`, before any such threads exist.
@@ -14,7 +14,7 @@ enum EntryPoint {
         clinux_forbid_new_privileges()
         mallopt(M_ARENA_MAX, 1)
 
-        // Swift's runtime waits forever for a thread that it cannot start, so we try one first.
+        // The Swift runtime hangs if it cannot start a thread, so check that up front.
         let canStartThreads = startThread {}
         guard canStartThreads else { exit(with: CommandError(.failed, CommandPhrase.noThreads)) }
 
@@ -42,7 +42,7 @@ enum EntryPoint {
         } catch let exitCode as ExitCode {
             _exit(exitCode.rawValue)
         } catch {
-            // ArgumentParser formats the other errors. It also prints the help, which it throws as an error.
+            // Leave other errors to ArgumentParser. They include help requests, which it throws as errors.
             guard let ownError = CommandError(describing: error) else { Wxkeeper.exit(withError: error) }
             exit(with: ownError)
         }

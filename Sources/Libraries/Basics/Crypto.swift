@@ -12,21 +12,21 @@ package enum Crypto {
     nonisolated(unsafe) private static let sha256Algorithm = unsafe EVP_MD_fetch(nil, "SHA256", nil)
     nonisolated(unsafe) private static let hmacTemplate = unsafe ccrypto_new_hmac_sha256()
 
-    /// Returns the 32 bytes of SHA-256.
+    /// Returns the 32-byte SHA-256 digest.
     package static func sha256(_ message: some Sequence<UInt8>) -> [UInt8] {
         unsafe hash(Array(message), with: sha256Algorithm, size: sha256Size)
     }
 
-    /// Returns the 20 bytes of SHA-1.
+    /// Returns the 20-byte SHA-1 digest.
     ///
     /// Use it only where a protocol requires it, as JS-SDK signatures and Redis do.
     package static func sha1(_ message: some Sequence<UInt8>) -> [UInt8] {
         unsafe hash(Array(message), with: sha1Algorithm, size: sha1Size)
     }
 
-    /// Returns the 32 bytes of HMAC-SHA256.
+    /// Returns the 32-byte HMAC-SHA256 code.
     ///
-    /// Compare them with `isEqual`, not with `==`.
+    /// Compare codes with `isEqual`, not `==`.
     package static func hmac(_ message: some Sequence<UInt8>, key: some Sequence<UInt8>) -> [UInt8] {
         let message = Array(message)
         let key = Array(key)
@@ -79,9 +79,9 @@ package enum Crypto {
         return digest
     }
 
-    /// Stops the process after a failure that no input can cause.
+    /// Traps if a libcrypto call failed.
     ///
-    /// Continuing with a buffer of zeros would be worse.
+    /// Input cannot trigger these failures, and continuing with a zero-filled buffer would be unsafe.
     private static func require(_ succeeded: Bool) {
         guard succeeded else {
             fatalError("libcrypto failed: it is out of memory, or openssl.cnf disables the algorithm")
@@ -96,7 +96,7 @@ extension Crypto {
     private static let nonceSize = 12
     private static let tagSize = 16
 
-    /// The values are those that `EVP_CipherInit_ex` takes.
+    /// The raw values match the `enc` argument to `EVP_CipherInit_ex`.
     private enum Direction: Int32 {
         case decrypt = 0
         case encrypt = 1
@@ -107,7 +107,7 @@ extension Crypto {
     /// - Parameters:
     ///   - message: The plaintext.
     ///   - key: Exactly 32 bytes.
-    ///   - context: What the message is for. It is authenticated but not stored, so `decrypt` needs the same text.
+    ///   - context: The associated data. It is authenticated but not stored, so `decrypt` needs the same text.
     /// - Returns: A random nonce, the ciphertext and the tag, in this order.
     package static func encrypt(_ message: some Sequence<UInt8>, key: [UInt8], context: String) -> [UInt8] {
         let plaintext = Array(message)
@@ -131,7 +131,9 @@ extension Crypto {
         return encrypted
     }
 
-    /// Undoes `encrypt`, or returns nil if the key, the context or any byte differs.
+    /// Decrypts the output of `encrypt`.
+    ///
+    /// - Returns: Nil if the key or context is wrong, or the data was modified.
     package static func decrypt(_ encrypted: some Collection<UInt8>, key: [UInt8], context: String) -> [UInt8]? {
         guard encrypted.count >= nonceSize + tagSize else { return nil }
         let nonce = Array(encrypted.prefix(nonceSize))
@@ -150,7 +152,7 @@ extension Crypto {
         return isAuthentic ? plaintext : nil
     }
 
-    /// Returns a cipher that is ready for the message.
+    /// Creates and initializes a cipher context.
     ///
     /// The caller must free it.
     private static func makeCipher(
@@ -161,7 +163,7 @@ extension Crypto {
     ) -> OpaquePointer? {
         precondition(key.count == keySize, "AES-256 needs a 32-byte key")
 
-        // SAFETY: OpenSSL reads 32 bytes of the key and 12 of the nonce, which are their sizes.
+        // SAFETY: OpenSSL expects a 32-byte key and a 12-byte nonce, and both arrays have those sizes.
         let cipher = unsafe EVP_CIPHER_CTX_new()
         require(unsafe cipher != nil)
         require(unsafe EVP_CipherInit_ex(cipher, EVP_aes_256_gcm(), nil, key, nonce, direction.rawValue) == 1)
@@ -176,7 +178,7 @@ extension Crypto {
 // MARK: AES-CBC
 
 extension Crypto {
-    /// The size of an AES block, and so of an initialization vector.
+    /// The size of an AES block or initialization vector, in bytes.
     package static let blockSize = 16
 
     /// Encrypts whole blocks with AES-256-CBC, without padding.

@@ -1,4 +1,6 @@
-/// A password or a key, which prints as `<redacted>` so that it cannot end up in a log by accident.
+/// A password or key.
+///
+/// It prints as `<redacted>`, so it cannot be logged by accident.
 package struct Secret: Hashable, Sendable, CustomStringConvertible, CustomReflectable {
     private let text: String
 

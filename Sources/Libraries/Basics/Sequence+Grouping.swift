@@ -1,7 +1,7 @@
 extension Sequence {
     /// Groups the elements that have equal keys, in linear time.
     ///
-    /// The groups are in the order of their first elements, and each keeps the order of its elements.
+    /// Groups are ordered by first occurrence, and elements keep their relative order.
     package func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
         var groups: [[Element]] = []
         var positions: [Key: Int] = [:]

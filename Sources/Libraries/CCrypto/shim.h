@@ -5,7 +5,7 @@
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
-/// Returns a context for HMAC-SHA256 to be copied and given a key, or NULL if OpenSSL does not offer the algorithm.
+/// Returns a template HMAC-SHA256 context, or NULL if the algorithm is unavailable. Copy it before setting a key.
 static inline EVP_MAC_CTX *ccrypto_new_hmac_sha256(void) {
     EVP_MAC *algorithm = EVP_MAC_fetch(NULL, OSSL_MAC_NAME_HMAC, NULL);
     if (!algorithm) return NULL;
@@ -13,7 +13,8 @@ static inline EVP_MAC_CTX *ccrypto_new_hmac_sha256(void) {
     EVP_MAC_free(algorithm);
     if (!context) return NULL;
 
-    // A context keeps its key when it is given none. HMAC pads a key with zeros, so this one equals the empty key.
+    // Passing no key reuses the previous one, so start with an all-zero key. HMAC zero-pads keys, which makes this
+    // equivalent to an empty key.
     const unsigned char key[32] = {0};
     char digest[] = "SHA256";
     const OSSL_PARAM parameters[] = {

@@ -43,12 +43,12 @@ static inline long ccurl_content_length(CURL *handle) {
     return length;
 }
 
-/// The final response's header after `previous`, or its first header. The result is valid until the next call.
+/// Returns the header after `previous`, or the first header if it is NULL. The result is valid until the next call.
 static inline struct curl_header *ccurl_next_header(CURL *handle, struct curl_header *previous) {
     return curl_easy_nextheader(handle, CURLH_HEADER, -1, previous);
 }
 
-/// The local port of a socket, or 0 if it has none. This works for IPv4 too, whose port is at the same offset.
+/// Returns a socket's local port, or 0 if it has none. The port is at the same offset for IPv4 and IPv6.
 static inline int ccurl_local_port(int socket) {
     struct sockaddr_in6 address = {0};
     socklen_t size = sizeof address;
@@ -68,12 +68,12 @@ static inline CURLM *ccurl_multi_init(long max_connections) {
     return multi;
 }
 
-/// The file of trusted certificates that libcurl was built to use, or NULL if it has none.
+/// Returns libcurl's built-in CA bundle path, or NULL if it has none.
 static inline const char *ccurl_default_ca_file(void) {
     return curl_version_info(CURLVERSION_NOW)->cainfo;
 }
 
-/// Names the calling thread and blocks SIGPIPE on it, which libcurl leaves to us under CURLOPT_NOSIGNAL.
+/// Names the calling thread and blocks SIGPIPE on it. With CURLOPT_NOSIGNAL, libcurl doesn't handle SIGPIPE itself.
 static inline void ccurl_prepare_thread(void) {
     sigset_t signals;
     sigemptyset(&signals);

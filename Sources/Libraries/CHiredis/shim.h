@@ -1,10 +1,10 @@
 #pragma once
 #include <hiredis/hiredis.h>
 
-// `chiredis_reader_create` returns a reader that rejects huge arrays. hiredis allocates room for as many elements as a
-// reply announces, before any of them has arrived. How to set a limit depends on the version of hiredis.
+// `chiredis_reader_create` returns a reader that rejects huge arrays, because hiredis allocates the declared number of
+// elements up front. The way to set a limit depends on the hiredis version.
 
-/// The limit on the elements of one array. Our replies have a few hundred.
+/// The maximum array length. Our replies contain a few hundred elements.
 enum { chiredis_max_array_length = 1 << 16 };
 
 #if defined(REDIS_READER_MAX_ARRAY_ELEMENTS)
@@ -25,7 +25,7 @@ static inline void *chiredis_string(const redisReadTask *task, char *bytes, size
     return chiredis_original(task)->createString(task, bytes, length);
 }
 
-/// hiredis treats NULL as out of memory, and reports that as an error of the reader.
+/// hiredis treats NULL as an allocation failure and reports a reader error.
 static inline void *chiredis_array(const redisReadTask *task, int count) {
     if (count > chiredis_max_array_length) return NULL;
     return chiredis_original(task)->createArray(task, count);
@@ -55,7 +55,7 @@ static inline redisReader *chiredis_reader_create(void) {
     return reader;
 }
 #else
-// A later version without the setting gets no limit.
+// Newer versions that lack the setting are not limited.
 static inline redisReader *chiredis_reader_create(void) {
     return redisReaderCreate();
 }

@@ -1,4 +1,4 @@
-// The parts of Linux that Swift cannot reach: variadic functions, macros, and code that runs before main.
+// Linux APIs that Swift cannot use directly: variadic functions, macros, and code that runs before main.
 #pragma once
 #include <errno.h>
 #include <malloc.h>
@@ -35,10 +35,10 @@ static inline void clinux_block_signals(int count, char **arguments) {
     if (is_serving) sigprocmask(SIG_BLOCK, &set, NULL);
 }
 
-/// Waits for SIGTERM or SIGINT in `wxkeeper serve`, and returns false after the timeout; a negative one means none.
+/// Waits for SIGTERM or SIGINT. Returns false on timeout. A negative timeout waits forever.
 ///
-/// Linking this function blocks them and SIGHUP before any library is initialised. A blocked signal stays pending, even
-/// for PID 1.
+/// Linking this function also registers `clinux_block_signals` to run before any library is initialized. A blocked
+/// signal stays pending, even for PID 1.
 static inline _Bool clinux_wait_for_stop_signal(int64_t milliseconds) {
     __attribute__((section(".preinit_array"), used)) static void (*first)(int, char **) = clinux_block_signals;
     sigset_t set = clinux_node_signals();
@@ -54,7 +54,7 @@ static inline _Bool clinux_wait_for_stop_signal(int64_t milliseconds) {
 
 // MARK: The process
 
-/// Raises the limit on open descriptors to the hard limit, at most a million, and returns it.
+/// Raises the open file limit to the hard limit (capped at one million) and returns the new value.
 static inline int clinux_raise_descriptor_limit(void) {
     const rlim_t max_descriptors = 1000000;
     struct rlimit current = {.rlim_cur = 1024, .rlim_max = 1024};
@@ -66,7 +66,7 @@ static inline int clinux_raise_descriptor_limit(void) {
     return (int)raised.rlim_cur;
 }
 
-/// Forbids core dumps, and tracing by anyone but root. Returns 0 on success.
+/// Disables core dumps and non-root tracing. Returns 0 on success.
 ///
 /// The limit alone would not stop a dump that the kernel pipes to a program; see core(5).
 static inline int clinux_forbid_dumps(void) {
@@ -83,14 +83,14 @@ static inline void clinux_forbid_new_privileges(void) {
 
 // MARK: systemd
 
-/// Does what sd_notify(3) does, without libsystemd. It never blocks, and does nothing without NOTIFY_SOCKET.
+/// Implements sd_notify(3) without libsystemd. Never blocks, and does nothing if NOTIFY_SOCKET is unset.
 static inline void clinux_notify(const char *text) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const char *name = getenv("NOTIFY_SOCKET");
     size_t length = name ? strlen(name) : 0;
     if (length < 2 || length > sizeof address.sun_path) return;
     memcpy(address.sun_path, name, length);
-    // systemd writes `@` for the zero byte with which a name in the abstract namespace begins.
+    // A leading `@` stands for the null byte that starts an abstract socket name.
     if (name[0] == '@') address.sun_path[0] = 0;
 
     int descriptor = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

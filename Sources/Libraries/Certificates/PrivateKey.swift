@@ -1,7 +1,7 @@
 import Basics
 import NIOSSL
 
-/// A private key, as a plain value that neither `print` nor `dump` reveals.
+/// A private key that is redacted in `print` and `dump` output.
 package struct PrivateKey: Hashable, Sendable {
     private let pem: Secret
 

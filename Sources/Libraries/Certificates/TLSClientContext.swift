@@ -15,7 +15,7 @@ package struct TLSClientContext: Sendable {
         var configuration = TLSConfiguration.makeClientConfiguration()
         configuration.applyPolicy()
 
-        // NIOSSL verifies the chain, and `makeHandler` the host.
+        // NIOSSL verifies the chain. We verify the hostname in `makeHandler`.
         configuration.certificateVerification = .noHostnameVerification
 
         if let authorities = settings.authorities {
@@ -39,7 +39,7 @@ package struct TLSClientContext: Sendable {
         }
     }
 
-    /// Creates the handler for one connection to `host`, which is a name or an IP address without brackets.
+    /// Creates a handler for a connection to `host` (a hostname or an unbracketed IP address).
     ///
     /// The handler sends no data until the server has presented a trusted certificate for exactly that host. We do not
     /// use NIOSSL's hostname verification, for two reasons. First, for a name it also accepts a certificate for the
@@ -60,7 +60,7 @@ package struct TLSClientContext: Sendable {
         }
     }
 
-    /// The CA files that `SSL_CERT_FILE` and `SSL_CERT_DIR` select instead of the system's.
+    /// Returns the CA files specified by `SSL_CERT_FILE` and `SSL_CERT_DIR`.
     ///
     /// NIOSSL knows where distributions keep their CA certificates, but ignores these OpenSSL variables. As in OpenSSL,
     /// files that do not exist are skipped.
@@ -96,7 +96,7 @@ private enum Server {
         }
     }
 
-    /// The value for SNI, which cannot carry an address.
+    /// The SNI hostname, or nil for an IP address.
     var nameIndication: String? {
         switch self {
         case .address: nil

@@ -1,8 +1,8 @@
-/// The certificates that a client trusts and presents, as a plain value.
+/// The certificates that a TLS client trusts and presents.
 package struct TLSClientSettings: Hashable, Sendable {
-    /// The CAs that may sign a server's certificate, or nil for the system's.
+    /// The trusted CAs, or nil to use the system trust store.
     package var authorities: [X509Certificate]?
-    /// Our own certificate, for servers that ask for one.
+    /// The client certificate to present if the server requests one.
     package var identity: TLSIdentity?
 
     package init(authorities: [X509Certificate]? = nil, identity: TLSIdentity? = nil) {

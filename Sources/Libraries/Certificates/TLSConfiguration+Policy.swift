@@ -2,14 +2,18 @@ import NIOCore
 import NIOSSL
 
 extension TLSConfiguration {
-    /// BoringSSL's defaults without SHA-1, and with P-521 and Ed25519, which it would not accept from a server.
+    /// BoringSSL's defaults, minus SHA-1, plus P-521 and Ed25519.
+    ///
+    /// By default, BoringSSL does not accept the last two from a server.
     private static let signatureAlgorithms: [SignatureAlgorithm] = [
         .ecdsaSecp256R1Sha256, .ecdsaSecp384R1Sha384, .ecdsaSecp521R1Sha512, .ed25519,
         .rsaPssRsaeSha256, .rsaPssRsaeSha384, .rsaPssRsaeSha512,
         .rsaPkcs1Sha256, .rsaPkcs1Sha384, .rsaPkcs1Sha512,
     ]
 
-    /// Applies the settings that servers and clients share, and leaves the ciphers at NIOSSL's defaults.
+    /// Applies the settings shared by servers and clients.
+    ///
+    /// Cipher suites are left at NIOSSL's defaults.
     mutating func applyPolicy() {
         minimumTLSVersion = .tlsv12
 
@@ -19,7 +23,7 @@ extension TLSConfiguration {
         signingSignatureAlgorithms = Self.signatureAlgorithms
         verifySignatureAlgorithms = Self.signatureAlgorithms
 
-        // Closing waits for the peer's `close_notify`, by default for 5 s. An idle or silent peer never sends one.
+        // By default, closing waits 5 s for `close_notify`, which an idle or unresponsive peer never sends.
         shutdownTimeout = .milliseconds(100)
     }
 }

@@ -3,9 +3,11 @@ import FoundationEssentials
 package import NIOCore
 import NIOSSL
 
-/// Why a client's TLS connection failed, with one case for each thing that an operator can do about it.
+/// The reason a client TLS connection failed.
+///
+/// Each case calls for a different fix.
 package enum TLSFailure: Error, Equatable {
-    /// The port does not speak TLS, or only a version below 1.2.
+    /// The server does not support TLS 1.2 or later on this port.
     case unsupportedVersion
     /// The server requires a client certificate, and ours is missing, expired or not trusted.
     case clientCertificateRejected

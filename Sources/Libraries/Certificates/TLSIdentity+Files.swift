@@ -1,7 +1,7 @@
 import FoundationEssentials
 
 extension TLSIdentity {
-    /// Reads both files, for callers that do not need to explain errors to an operator.
+    /// Loads an identity from PEM files, without detailed error reporting.
     ///
     /// - Throws: A `CocoaError` if a file cannot be read or holds no usable key, and otherwise a `ValidationError`.
     package init(reading files: Files) throws {

@@ -1,6 +1,6 @@
 package import NIOSSL
 
-/// What one side presents in a handshake: a certificate, its chain and its key, validated to work together.
+/// A validated certificate chain and its matching private key.
 package struct TLSIdentity: Hashable, Sendable {
     /// Why a chain and a key cannot be used.
     package enum ValidationError: Error {
@@ -23,7 +23,7 @@ package struct TLSIdentity: Hashable, Sendable {
         }
     }
 
-    /// Our own certificate, followed by those of its issuers.
+    /// The leaf certificate, followed by its issuers.
     ///
     /// It is never empty.
     package let chain: [X509Certificate]
@@ -34,7 +34,7 @@ package struct TLSIdentity: Hashable, Sendable {
 
     /// The earliest expiry in the chain, in Unix seconds.
     ///
-    /// An issuer's certificate can expire before our own.
+    /// An issuer can expire before the leaf certificate does.
     package var expiry: Int { chain.map(\.expiry).reduce(.max, min) }
 
     /// Checks that `key` belongs to the first certificate of `chain`, and that no certificate is weak.
@@ -56,7 +56,7 @@ package struct TLSIdentity: Hashable, Sendable {
         guard chain.allSatisfy(\.isStrong) else { throw .weakCertificate }
     }
 
-    /// Whether the issuer of our own certificate is in the chain, or among `authorities` that the peers know already.
+    /// Whether the leaf certificate's issuer is in the chain or in `authorities`.
     package func hasIssuer(additionalAuthorities authorities: [X509Certificate]) -> Bool {
         let own = chain[0]
         return (chain + authorities).contains { own.isIssued(by: $0) }

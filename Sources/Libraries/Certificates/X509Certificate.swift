@@ -1,11 +1,11 @@
 import CCrypto
 import NIOSSL
 
-/// One certificate, as a plain value.
+/// An X.509 certificate.
 ///
-/// NIOSSL parses it. The system's libcrypto provides the checks for which NIOSSL has no API.
+/// Parsing uses NIOSSL. Checks that NIOSSL doesn't offer use the system's libcrypto.
 package struct X509Certificate: Hashable, Sendable {
-    /// The strength of 2048-bit RSA, and the least that NIST SP 800-57 accepts.
+    /// The minimum allowed by NIST SP 800-57, equivalent to 2048-bit RSA.
     private static let minSecurityBits: CInt = 112
 
     /// When the certificate expires, in Unix seconds.
@@ -33,13 +33,17 @@ package struct X509Certificate: Hashable, Sendable {
         try NIOSSLCertificate(bytes: der, format: .der)
     }
 
-    /// Whether the certificate names `other` as its issuer, without checking the signature.
+    /// Whether the certificate's issuer name matches `other`.
+    ///
+    /// The signature is not verified.
     package func isIssued(by other: X509Certificate) -> Bool {
         guard let own = Parsed(der), let issuer = Parsed(other.der) else { return false }
         return own.hasIssuer(issuer)
     }
 
-    /// Whether its key and its signature are strong enough to rely on, which BoringSSL does not check.
+    /// Whether the key and signature meet the minimum strength.
+    ///
+    /// BoringSSL does not check this.
     var isStrong: Bool {
         guard let parsed = Parsed(der) else { return false }
 
@@ -101,13 +105,13 @@ package struct X509Certificate: Hashable, Sendable {
     }
 
     func lists(address: String) -> Bool {
-        // SAFETY: Swift passes the string with a final null byte, and libcrypto keeps no pointer to it.
+        // SAFETY: Swift passes a null-terminated string, and libcrypto does not retain it.
         unsafe X509_check_ip_asc(handle, address, 0) == 1
     }
 
     func lists(name: String) -> Bool {
         let flags = UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS)
-        // SAFETY: libcrypto reads only as many bytes as the name has, and keeps no pointer to them.
+        // SAFETY: We pass the name's exact length, and libcrypto does not retain the pointer.
         return unsafe X509_check_host(handle, name, name.utf8.count, flags, nil) == 1
     }
 }

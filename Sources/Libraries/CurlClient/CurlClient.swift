@@ -27,13 +27,13 @@ package actor CurlClient {
     private var inFlight: [EasyHandle.ID: Transfer] = [:]
     private var knownHosts: [String: KnownHost] = [:]
 
-    /// Starts a client that rejects further requests while `limit` of them are in flight.
+    /// Creates a client that allows up to `limit` concurrent requests and rejects the rest.
     ///
     /// It never has more than `limit` connections, including idle ones. A connection uses one file descriptor, or two
     /// while libcurl tries IPv6 and IPv4 at once.
     ///
-    /// A keep-alive connection can die unnoticed, which leaves the outcome of the next request unknown. Do not set
-    /// `usesKeepAlive` for requests whose response must not be lost.
+    /// A keep-alive connection can drop silently, leaving the outcome of the next request unknown. Don't set
+    /// `usesKeepAlive` if you cannot afford to lose a response.
     package init(limit: Int = 1024, usesKeepAlive: Bool = false, hostNames: HostNames = .shared) {
         self.hostNames = hostNames
         self.maxInFlight = limit
@@ -54,14 +54,14 @@ package actor CurlClient {
         unsafe thread.asUnownedSerialExecutor()
     }
 
-    /// Returns the response if all of it arrives within `timeout`.
+    /// Sends a request and waits up to `timeout` for the complete response.
     ///
     /// Cancelling the task aborts the request immediately.
     package nonisolated func send(_ request: CurlRequest, timeout: Duration) async throws(CurlError) -> CurlResponse {
         try await send(request, before: .now + timeout)
     }
 
-    /// Returns the response if all of it arrives before `deadline`.
+    /// Sends a request and waits until `deadline` for the complete response.
     ///
     /// Cancelling the task aborts the request immediately.
     package func send(
@@ -92,7 +92,7 @@ package actor CurlClient {
         await wait(for: .sendingStarted, on: transfer)
 
         if transfer.error == CurlError.staleConnection {
-            // Each attempt discards one stale connection, so the retries end with a new connection at the latest.
+            // The retries are bounded, because each attempt discards one stale connection.
             return try await open(request, before: deadline)
         }
         if let error = transfer.error, !error.wasSent {
@@ -120,7 +120,7 @@ package actor CurlClient {
         }
         knownHosts[host]?.expiry = .now + Self.addressLifetime
 
-        // After half the time, fall back to the previous answer. If there is none, wait for the other half too.
+        // Fall back to the cached result halfway through the timeout. If nothing is cached, keep waiting.
         let halfTimeout = request.connectTimeout / 2
         var response = (try? await lookUp(host, within: min(halfTimeout, deadline - .now))) ?? []
         if response.isEmpty {
@@ -171,10 +171,10 @@ package actor CurlClient {
 
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                // Without `self` in it, this closure would run outside the actor.
+                // Capture `self` so that this closure is isolated to the actor.
                 self.preconditionIsolated()
 
-                // Check again, because the task may have been suspended on its way here while a round ran.
+                // Check again, because a round may have run while the task was suspended.
                 if transfer.hasEnded || transfer.hasReached(milestone) {
                     continuation.resume()
                 } else {

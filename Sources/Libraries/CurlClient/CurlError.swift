@@ -1,9 +1,9 @@
-/// Why a request got no response.
+/// An error that prevented a request from completing.
 ///
 /// It contains no secrets, so it is safe to log.
 package struct CurlError: Error, Equatable, CustomStringConvertible {
     package enum Cause: Sendable {
-        /// The name of the host or the proxy could not be resolved.
+        /// The server or proxy host name could not be resolved.
         case name
         /// No TCP connection could be made.
         case connection
@@ -14,11 +14,11 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
         case cancelled
         /// The client has too many requests in flight.
         case busy
-        /// The request cannot be sent as it is, for example because a header has a line break.
+        /// The request is invalid, for example because a header contains a line break.
         case request
         /// The head or the body of the response exceeds its limit.
         case tooLarge
-        /// The connection broke, or what came back was not HTTP.
+        /// The connection was lost, or the response was not valid HTTP.
         case response
     }
 

@@ -2,7 +2,7 @@ package import Basics
 
 /// An HTTP request.
 ///
-/// It prints without its query, headers and body, which may hold secrets.
+/// Its description omits the query, headers and body, because they may contain secrets.
 package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable {
     /// How much `CurlStream.write` will add to `body`.
     package enum Remainder: Equatable, Sendable {
@@ -16,10 +16,10 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var method: String
     /// libcurl adds only `Host`, `Accept` and the headers that frame the body.
     package var headers: [String: String]
-    /// The body, or its beginning if there is a `remainder`.
+    /// The body, or its first chunk if there is a `remainder`.
     package var body: [UInt8]
     package var remainder = Remainder.nothing
-    /// The path of a PEM file with the certificates to trust instead of the system's.
+    /// The path to a PEM CA bundle to use instead of the system trust store.
     package var caFile: String?
     /// The URL of an HTTP proxy, which may contain a password.
     ///
@@ -29,9 +29,11 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var responseLimit = 64 << 20
     /// The timeout for the TCP and TLS handshakes together.
     ///
-    /// The DNS lookup can add half as much again.
+    /// The DNS lookup is timed separately.
     package var connectTimeout = Duration.seconds(5)
-    /// The request fails if the server neither reads nor sends a byte for this long, unless it is waiting for us.
+    /// How long the server may go without reading or sending any data.
+    ///
+    /// Time it spends waiting for us does not count.
     package var idleTimeout: Duration?
     /// Whether to treat a small JSON object that arrives during the upload as the complete response.
     ///
@@ -59,7 +61,7 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
 }
 
 extension CurlRequest {
-    /// Where libcurl connects: to the proxy if there is one, and otherwise to the server.
+    /// The address that libcurl connects to: the proxy if there is one, otherwise the server.
     var firstHop: HostPort {
         guard let proxy, let proxyURL = URLParts(proxy.reveal()) else { return url.address }
         return HostPort(proxyURL.hosts) ?? url.address

@@ -1,11 +1,13 @@
 import Basics
 
-/// An HTTP response, or its head with one part of its body.
+/// An HTTP response with either its full body or, when streaming, a single chunk.
 ///
-/// It prints without headers and body, which may hold secrets.
+/// Its description omits the headers and body, because they may contain secrets.
 package struct CurlResponse: Sendable, CustomStringConvertible, CustomReflectable {
     package struct Header: Sendable {
-        /// The name as the server sent it, which is always visible ASCII.
+        /// The name as the server sent it.
+        ///
+        /// It contains only visible ASCII characters.
         package let name: String
         /// The raw value, which is not always UTF-8.
         ///
@@ -24,7 +26,7 @@ package struct CurlResponse: Sendable, CustomStringConvertible, CustomReflectabl
     /// The length of the whole body in bytes, or nil if the head does not specify it.
     package var contentLength: Int?
     package var body: [UInt8] = []
-    /// This is false while `CurlStream.read` has more of the body to return.
+    /// Whether the end of the body has been reached.
     package var isComplete = false
 
     /// The body, read as UTF-8.

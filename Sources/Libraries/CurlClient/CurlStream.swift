@@ -1,12 +1,14 @@
 import Synchronization
 
-/// A request in flight, for one task to use: first write the rest of its body, then read the response.
+/// A streaming HTTP request.
+///
+/// Use the stream from a single task. Finish writing the request body before reading the response.
 ///
 /// Releasing the stream cancels the request.
 package final class CurlStream: Sendable {
-    /// How far the server may get ahead of the reader, in bytes.
+    /// The number of response bytes to buffer ahead of the reader.
     ///
-    /// It is also a good size to write.
+    /// This is also a good chunk size for writes.
     package static let chunkSize = 64 << 10
 
     private let client: CurlClient
@@ -19,20 +21,22 @@ package final class CurlStream: Sendable {
     }
 
     deinit {
-        // Usually there is nothing left to cancel, and libcurl's thread need not be woken.
+        // Avoid waking libcurl's thread in the common case, where there is nothing to cancel.
         if !isFullyRead.load(ordering: .relaxed) {
             Task { [client, transfer] in await client.cancel(transfer) }
         }
     }
 
-    /// Waits until the previous bytes have been sent, and then queues these.
+    /// Waits for the previous write to be sent, then queues `bytes`.
     ///
     /// - Returns: false if the request has ended or the server is already responding, in which case you should `read`.
     package func write(_ bytes: [UInt8], isLast: Bool) async -> Bool {
         await client.write(bytes, isLast: isLast, to: transfer)
     }
 
-    /// Returns the head and the next part of the body, which is shorter than `count` bytes only at the end.
+    /// Returns the response head and the next body chunk.
+    ///
+    /// Every chunk except the last has at least `count` bytes.
     package func read(atLeast count: Int = 1) async throws(CurlError) -> CurlResponse {
         let response = try await client.read(from: transfer, atLeast: count)
         isFullyRead.store(response.isComplete, ordering: .relaxed)

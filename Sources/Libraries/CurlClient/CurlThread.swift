@@ -3,12 +3,12 @@ import CCurl
 import Glibc
 import Synchronization
 
-/// The thread of one `CurlClient`, which owns libcurl's multi handle and is the actor's executor.
+/// A thread that owns a libcurl multi handle and serves as a `CurlClient`'s executor.
 ///
 /// The thread alternates between the actor's jobs and libcurl, and sleeps in libcurl's `poll`. A job therefore never
 /// runs inside one of libcurl's callbacks, and can safely add, pause and remove handles.
 @safe final class CurlThread: SerialExecutor {
-    /// libcurl's report that it is done with a transfer.
+    /// The result of a finished transfer.
     struct Completion {
         let id: EasyHandle.ID
         let code: CURLcode
@@ -24,7 +24,7 @@ import Synchronization
     }
 
     private static let maxSleep = Duration.seconds(60)
-    /// The value of `POLLRDHUP`, which glibc hides from Swift.
+    /// The value of `POLLRDHUP`, which Swift does not import.
     private static let peerClosedEvent: Int16 = 0x2000
 
     // SAFETY: The multi handle lives as long as this object. Only this thread uses it, apart from `curl_multi_wakeup`,
@@ -37,7 +37,7 @@ import Synchronization
     /// Some of them may have been closed or reused since.
     private let sockets = Mutex<Set<CInt>>([])
 
-    /// - Parameter maxConnections: counts busy and idle connections together.
+    /// - Parameter maxConnections: The maximum number of connections, including idle ones.
     init(maxConnections: Int) {
         unsafe multi = ccurl_multi_init(maxConnections)
     }
@@ -153,9 +153,9 @@ import Synchronization
         unsafe curl_multi_remove_handle(multi, handle.pointer)
     }
 
-    /// Lets libcurl do all that it can without blocking.
+    /// Performs any pending I/O without blocking.
     ///
-    /// This is where it calls the transfers' callbacks.
+    /// libcurl invokes the transfer callbacks during this call.
     func perform() {
         var runningCount: CInt = 0
         unsafe curl_multi_perform(multi, &runningCount)
@@ -163,7 +163,7 @@ import Synchronization
 
     func nextCompletion() -> Completion? {
         var remainingCount: CInt = 0
-        // SAFETY: The message is copied at once, because removing its handle frees it.
+        // SAFETY: The message is copied immediately, because removing its handle frees it.
         guard let message = unsafe curl_multi_info_read(multi, &remainingCount)?.pointee else { return nil }
         return unsafe Completion(id: Int(bitPattern: message.easy_handle), code: message.data.result)
     }
@@ -181,7 +181,7 @@ import Synchronization
         var entries = sockets.withLock { sockets in
             sockets.map { pollfd(fd: $0, events: Self.peerClosedEvent, revents: 0) }
         }
-        // SAFETY: The array is passed with its own count. Polling a closed or reused descriptor does it no harm.
+        // SAFETY: The count matches the array, and polling a closed or reused descriptor is harmless.
         unsafe poll(&entries, nfds_t(entries.count), 0)
 
         return entries.contains { entry in

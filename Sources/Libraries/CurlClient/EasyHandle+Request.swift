@@ -2,7 +2,7 @@ import Basics
 import CCurl
 
 extension EasyHandle {
-    /// We drop an idle connection before a server or a NAT is likely to, which is usually after a minute.
+    /// Servers and NATs typically drop idle connections after a minute, so we close them sooner.
     private static let maxIdleSeconds = 25
     private static let systemCACacheSeconds = 300
     /// Short enough that a renewed CA file takes effect within a minute.
@@ -32,9 +32,9 @@ extension EasyHandle {
         // Round up, since 0 would mean no limit.
         try set(CURLOPT_TIMEOUT_MS, to: total.milliseconds + 1)
         try set(CURLOPT_CONNECTTIMEOUT_MS, to: min(total, connect).milliseconds + 1)
-        // Signals are not safe in a program with threads.
+        // Signals are unsafe in a multithreaded program.
         try set(CURLOPT_NOSIGNAL, to: true)
-        // Otherwise one silent name server holds up all transfers: https://github.com/curl/curl/issues/8515
+        // Don't let an unresponsive name server block all transfers: https://github.com/curl/curl/issues/8515
         try set(CURLOPT_QUICK_EXIT, to: true)
     }
 
@@ -61,12 +61,12 @@ extension EasyHandle {
 
     private func setTLS(caFile: String?, keepsConnection: Bool) throws(CurlError) {
         try set(CURLOPT_SSLVERSION, to: CURL_SSLVERSION_TLSv1_2)
-        // Otherwise an unauthenticated server could make us compute an expensive ffdhe8192 key.
+        // Restrict the groups, so that an unauthenticated server cannot force an expensive ffdhe8192 key exchange.
         try set(CURLOPT_SSL_EC_CURVES, to: "X25519:P-256:P-384")
 
         guard let trustedFile = caFile ?? Self.defaultCAFile else { return }
         try set(CURLOPT_CAINFO, to: trustedFile)
-        // With a directory as well, libcurl would trust both, and parse the whole file for every connection.
+        // If a CA directory were also set, libcurl would trust it too and reparse the file for every connection.
         try clear(CURLOPT_CAPATH)
 
         // The system's file is too large to parse for each connection. Without keep-alive, a custom file is reread
@@ -81,7 +81,7 @@ extension EasyHandle {
     private func setRequestLine(of request: CurlRequest) throws(CurlError) {
         try set(CURLOPT_CUSTOMREQUEST, to: request.method)
         try set(CURLOPT_URL, to: request.url.text)
-        // Otherwise libcurl would resolve `..`, and send a different path from the one that the caller has checked.
+        // Don't let libcurl resolve `..`, or it would send a different path from the one the caller validated.
         try set(CURLOPT_PATH_AS_IS, to: true)
     }
 
@@ -100,7 +100,7 @@ extension EasyHandle {
             case .bytes(let count): request.body.count + count
             case .unknown: unknownLength
             }
-        // Unlike CURLOPT_POST, an upload does not invent a Content-Type.
+        // Unlike CURLOPT_POST, CURLOPT_UPLOAD does not add a default Content-Type.
         try set(CURLOPT_UPLOAD, to: true)
         try set(CURLOPT_INFILESIZE, to: length)
     }
@@ -115,7 +115,7 @@ extension EasyHandle {
             guard isNameValid, isValueValid else {
                 throw CurlError(.request, "a header contains an invalid character")
             }
-            // To libcurl, `Name:` means to leave the header out, and `Name;` to send it empty.
+            // In libcurl's syntax, `Name:` omits a header and `Name;` sends it with an empty value.
             lines.append(value.isEmpty ? name + ";" : name + ": " + value)
         }
         try set(CURLOPT_HTTPHEADER, to: lines)

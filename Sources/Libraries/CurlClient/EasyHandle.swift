@@ -2,7 +2,7 @@ import Basics
 import CCurl
 import Glibc
 
-/// A libcurl easy handle, which represents one request, together with the memory that the handle points to.
+/// Owns the libcurl easy handle for one request, along with the memory it references.
 ///
 /// SAFETY: The handle, its error buffer and its lists live until `deinit`, which frees the handle first. libcurl copies
 /// the strings that it is given, and we copy those that it returns. Each setter must be used with options of its type.
@@ -10,7 +10,7 @@ import Glibc
     /// The address of the handle, which identifies it in libcurl's messages.
     typealias ID = Int
 
-    /// The file of trusted certificates that libcurl was built to use.
+    /// The path to libcurl's default CA bundle.
     static let defaultCAFile = unsafe ccurl_default_ca_file().map { unsafe String(cString: $0) }
 
     let pointer: OpaquePointer
@@ -34,7 +34,9 @@ import Glibc
 
     var id: ID { unsafe Int(bitPattern: pointer) }
 
-    /// Resumes both sending and receiving, which may run the callbacks before this returns.
+    /// Resumes both sending and receiving.
+    ///
+    /// libcurl may invoke callbacks before this returns.
     func unpause() -> CURLcode {
         unsafe curl_easy_pause(pointer, CURLPAUSE_CONT)
     }
@@ -53,7 +55,9 @@ import Glibc
         try check(unsafe ccurl_set_pointer(pointer, option, text))
     }
 
-    /// Sets an option that takes a list, which must not be empty.
+    /// Sets a list option.
+    ///
+    /// `items` must not be empty.
     func set(_ option: CURLoption, to items: [String]) throws(CurlError) {
         guard let list = unsafe curl_slist_append(nil, items[0]) else { throw CurlError.outOfMemory }
         unsafe lists.append(list)
@@ -63,7 +67,7 @@ import Glibc
         try check(unsafe ccurl_set_pointer(pointer, option, list))
     }
 
-    /// Removes the default of an option that takes a string.
+    /// Clears a string option's default value.
     func clear(_ option: CURLoption) throws(CurlError) {
         try check(unsafe ccurl_set_pointer(pointer, option, nil))
     }
@@ -107,7 +111,9 @@ import Glibc
     /// It can quote the proxy's URL and data from the server.
     var errorDetails: String { unsafe String(cString: errorBuffer) }
 
-    /// Returns libcurl's fixed message for a code, which contains no request or response data.
+    /// Returns libcurl's generic message for an error code.
+    ///
+    /// The message never contains request or response data.
     static func summary(of code: CURLcode) -> String {
         unsafe String(cString: curl_easy_strerror(code))
     }

@@ -6,7 +6,7 @@ import Basics
 /// lines, and extracts the two things that libcurl does not report: the end of the head, and the reason phrase.
 struct HeadReader {
     private static let maxBytes = 16 << 10
-    /// libcurl's list of headers takes quadratic time to walk.
+    /// Iterating over libcurl's headers takes quadratic time.
     private static let maxLines = 200
 
     /// Whether the head of the final response is complete.
@@ -17,7 +17,9 @@ struct HeadReader {
     private var byteCount = 0
     private var lineCount = 0
 
-    /// Handles a line from libcurl's header callback, which also delivers trailers, and throws if there are too many.
+    /// Handles a header or trailer line from libcurl's header callback.
+    ///
+    /// - Throws: If the size or line limit is exceeded.
     mutating func add(_ line: some Collection<UInt8>, of handle: EasyHandle) throws(CurlError) {
         byteCount += line.count
         lineCount += 1
@@ -45,7 +47,7 @@ struct HeadReader {
         response.headers = handle.responseHeaders
         response.contentLength = handle.contentLength
 
-        // libcurl would use the last of several lengths.
+        // Reject conflicting Content-Length headers. libcurl would silently use the last one.
         if response.contentLength != nil, Self.hasConflictingLengths(response.headers) {
             throw CurlError(.response, "the response has conflicting lengths")
         }

@@ -1,7 +1,7 @@
 import Basics
 import CCurl
 
-/// The state of one request in libcurl: what is left to send, what has arrived, and how it ended.
+/// The state of a single libcurl request, including its buffers and outcome.
 ///
 /// The transfer is updated by libcurl's callbacks. After each round, the client resumes the task that is
 /// waiting for it.
@@ -9,9 +9,9 @@ import CCurl
 /// SAFETY: A `CurlStream` carries the reference between threads, but only hands it back to its client. So all use is on
 /// libcurl's thread. Only `deinit` may run elsewhere, after libcurl has released the handle.
 final class Transfer: @unchecked Sendable {
-    /// What a task can wait for.
+    /// An event that a task can wait for.
     ///
-    /// The end of the transfer ends every wait.
+    /// Waiters are also resumed when the transfer ends.
     enum Milestone {
         case sendingStarted
         /// libcurl has consumed everything that was written, or the response has to be read first.
@@ -24,9 +24,9 @@ final class Transfer: @unchecked Sendable {
         let continuation: CheckedContinuation<Void, Never>
     }
 
-    /// How long after the deadline we end a transfer that libcurl has not ended.
+    /// How long to wait past the deadline before aborting the transfer ourselves.
     ///
-    /// We let libcurl time out first, because its error says in which step the time ran out.
+    /// We prefer libcurl's own timeout, because its error says which step timed out.
     private static let deadlineGrace = Duration.milliseconds(100)
 
     private let handle: EasyHandle
@@ -36,9 +36,9 @@ final class Transfer: @unchecked Sendable {
 
     var waiter: Waiter?
     private(set) var hasEnded = false
-    /// A callback may set this before the transfer has ended.
+    /// The reason the transfer failed, if it did.
     ///
-    /// It then takes precedence over libcurl's error code.
+    /// An error set by a callback takes precedence over libcurl's error code.
     private(set) var error: CurlError?
     /// Whether a callback has paused libcurl until the task writes more or reads what has arrived.
     private var isPaused = false
@@ -65,9 +65,9 @@ final class Transfer: @unchecked Sendable {
     private var response = CurlResponse()
     /// libcurl is paused while `response.body` holds this many bytes or more.
     private var bufferLimit = CurlStream.chunkSize
-    /// How many bytes of the body have yet to arrive, if that is known.
+    /// The number of body bytes still expected, if known.
     private var remainingBytes: Int?
-    /// Whether the body so far is what `CurlRequest.endsAtEarlyJSON` describes.
+    /// Whether an early JSON response has arrived (see `CurlRequest.endsAtEarlyJSON`).
     private var hasEarlyJSON = false
 
     init(_ request: CurlRequest, deadline: ContinuousClock.Instant, on thread: CurlThread) throws(CurlError) {
@@ -81,13 +81,13 @@ final class Transfer: @unchecked Sendable {
 
     var id: EasyHandle.ID { handle.id }
 
-    /// When `roundEnded` must be called at the latest, even if libcurl has nothing to do.
+    /// The deadline for the next call to `roundEnded`, even if libcurl is idle.
     var nextCheck: ContinuousClock.Instant {
         guard let idleDeadline else { return hardDeadline }
         return min(idleDeadline, hardDeadline)
     }
 
-    /// When we end the transfer ourselves, because libcurl's timer can get lost.
+    /// A fallback deadline in case libcurl's timer never fires.
     ///
     /// Version 7.88 drops a timer that is due less than a millisecond after another one has fired. If the server is
     /// silent, nothing else would wake the thread.
@@ -108,7 +108,7 @@ final class Transfer: @unchecked Sendable {
         return remainingBytes <= 0
     }
 
-    // MARK: What the task does
+    // MARK: Task operations
 
     /// Hands the request to libcurl.
     ///
@@ -175,9 +175,11 @@ final class Transfer: @unchecked Sendable {
         }
     }
 
-    // MARK: After each round of libcurl
+    // MARK: Progress and completion
 
-    /// Does what must not be done inside a callback: ends the transfer if it is over, and resumes the waiting task.
+    /// Ends the transfer if it is done, and resumes the waiting task.
+    ///
+    /// Neither is safe to do inside a libcurl callback.
     func roundEnded(at now: ContinuousClock.Instant) {
         // A body that fits into one write has been sent once libcurl has consumed it and returned. The end of a longer
         // body may still be in libcurl's buffer, so `mayHaveBeenSentLate` is only reliable for short requests.
@@ -284,7 +286,7 @@ final class Transfer: @unchecked Sendable {
         // libcurl reports a failed rewind when the connection closed without a response and it wants to resend.
         let summary = EasyHandle.summary(of: code == CURLE_SEND_FAIL_REWIND ? CURLE_GOT_NOTHING : code)
 
-        // Once the server has seen our secrets, it could echo them, and the details could quote that.
+        // Omit the details after sending, because they could include secrets echoed by the server.
         guard !wasSent else { return summary }
 
         // The details can also quote the proxy's URL, whose password comes before the last `@`.
@@ -300,7 +302,7 @@ final class Transfer: @unchecked Sendable {
 extension Transfer {
     /// A data callback aborts the transfer by consuming fewer bytes than it was given.
     private static let abort = 0
-    /// An object that counts for `CurlRequest.endsAtEarlyJSON` is shorter than this, in bytes.
+    /// The size limit for an early JSON response, in bytes.
     private static let maxEarlyJSONSize = 1024
 
     /// Decides whether libcurl may send the request on the connection that it has just set up or reused.
@@ -342,7 +344,7 @@ extension Transfer {
         // SAFETY: The part is no longer than the buffer.
         unsafe part.withUnsafeBytes { unsafe buffer.copyMemory(from: $0) }
 
-        // Even an empty slice would keep the memory of the whole array.
+        // Even an empty slice would keep the array's storage alive.
         unsent = part.count == unsent.count ? [] : unsent.dropFirst(part.count)
         return part.count
     }
@@ -392,7 +394,7 @@ extension Transfer {
         response.body.count < Self.maxEarlyJSONSize && JSON.Object(response.body) != nil
     }
 
-    /// Makes libcurl call the methods above.
+    /// Registers the callbacks with libcurl.
     ///
     /// SAFETY: A C callback cannot capture, so libcurl passes it an unretained pointer to this transfer. The client
     /// keeps the transfer alive until it has ended, and there are no callbacks after that. A buffer holds `size *

@@ -1,8 +1,8 @@
 package import Threads
 
-/// The one thread that owns all connections to Redis: their sockets, timers and state.
+/// The global actor that owns all Redis connections, including their sockets, timers and state.
 ///
-/// The actor runs on the event loop of the sockets, so its code may call their channel handlers directly.
+/// The actor runs on the sockets' event loop, so it can call channel handlers directly.
 @globalActor package actor RedisActor {
     package static let shared = RedisActor()
     package static let thread = TaskThread()

@@ -2,7 +2,7 @@ package import Basics
 package import Certificates
 import NIOCore
 
-/// The address of a server or sentinel, and how to log in there.
+/// The address and credentials for a server or sentinel.
 package struct RedisEndpoint: Sendable, Hashable {
     /// A name or an IP address, without brackets.
     package var host: String
@@ -11,7 +11,7 @@ package struct RedisEndpoint: Sendable, Hashable {
     package var user: String?
     /// Nil means that no `AUTH` is sent.
     package var password: Secret?
-    /// The number for `SELECT`.
+    /// The database index to `SELECT`.
     package var database: Int
     /// Nil means plain TCP.
     package var tls: TLSClientSettings?

@@ -19,7 +19,7 @@ package indirect enum RedisError: Error, Equatable, Sendable {
     /// queue was full.
     case timedOut
 
-    // MARK: There is no connection
+    // MARK: Connection errors
 
     /// Connecting or authenticating to the server at this `host:port` failed.
     case cannotConnect(address: String, cause: RedisError)
@@ -34,9 +34,11 @@ package indirect enum RedisError: Error, Equatable, Sendable {
     /// Any other system or NIO error, with its description.
     case system(String)
 
-    // MARK: The sentinels name no master
+    // MARK: Sentinel errors
 
-    /// The cause is the error of the last sentinel to fail.
+    /// No sentinel reported a master.
+    ///
+    /// `cause` is the last error received.
     case noSentinel(cause: RedisError)
     /// The last sentinel that failed replied with an error, which usually means wrong credentials or a wrong port.
     case rejectedBySentinels

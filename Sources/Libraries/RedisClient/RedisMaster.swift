@@ -1,9 +1,9 @@
 package import Certificates
 import Threads
 
-/// The entry point of this library, which follows a route's master through failovers and DNS changes.
+/// Tracks a Redis master across failovers and DNS changes.
 ///
-/// No connection is opened until a link is asked for one.
+/// This is the library's entry point. Connections are opened lazily.
 package struct RedisMaster: Sendable {
     private static let sentinelPollPeriod = Duration.milliseconds(250)
 
@@ -18,7 +18,7 @@ package struct RedisMaster: Sendable {
     ///   - route: How to find the server.
     ///   - probeKey: An unused key. Side links delete it to find out whether they have reached a replica.
     ///   - lookup: Resolves host names.
-    ///   - onOutOfMemory: Called whenever the server rejects a command of any link with `OOM`.
+    ///   - onOutOfMemory: Called whenever the server rejects a command on any link with `OOM`.
     package init(
         route: RedisRoute,
         probeKey: String,
@@ -43,26 +43,26 @@ package struct RedisMaster: Sendable {
 
     /// Creates another link to the same server as `mainLink`, for slow or blocking commands.
     ///
-    /// Like every link, it reconnects after errors such as `READONLY`. It also reconnects if it finds that it is
-    /// reading from a replica. So get its connection anew before each command. The caller must close the link.
+    /// The link reconnects after errors such as `READONLY`, or if it detects a replica, so request its connection
+    /// before each command rather than caching it. The caller must close the link.
     package func makeSideLink() -> RedisLink {
         RedisLink(to: .sameServer(as: mainLink, probeKey: probeKey), connector: connector)
     }
 
     /// Uses these certificates for new connections to the server and to every sentinel.
     ///
-    /// A route without TLS does not switch to it.
+    /// This does not enable TLS on a plain TCP route.
     package func renewTLS(_ settings: TLSClientSettings) throws {
         try connector.renewTLS(settings)
     }
 
     /// Retires the main connection whenever the master moves, until the task is cancelled.
     ///
-    /// An old master may keep responding, so errors alone would not reveal the move.
+    /// A former master may keep responding, so we cannot rely on errors to detect a failover.
     ///
     /// - Parameters:
     ///   - lookupPeriod: How often the server's host name is resolved again.
-    ///   - onFailover: Called when the sentinels name a different master from the one that we are connected to.
+    ///   - onFailover: Called when the sentinels report a master other than the one we are connected to.
     package func follow(lookupPeriod: Duration, onFailover: @escaping @Sendable () -> Void) async {
         await withDiscardingTaskGroup { group in
             group.addTask(executorPreference: RedisActor.thread) { await followHostName(every: lookupPeriod) }
@@ -92,7 +92,7 @@ package struct RedisMaster: Sendable {
 
     /// Retires the connection once the host name no longer resolves to its address.
     ///
-    /// A failed lookup changes nothing.
+    /// Failed lookups are ignored.
     @RedisActor private func followHostName(every period: Duration) async {
         while await Task.pause(for: period) {
             guard let connection = mainLink.current, connection.endpoint.hasHostName else { continue }

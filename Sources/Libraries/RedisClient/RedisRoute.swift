@@ -1,13 +1,12 @@
 package import Certificates
 
-/// How to find the Redis that accepts writes.
+/// How to locate the Redis master.
 package enum RedisRoute: Equatable, Sendable, CustomStringConvertible {
     /// A fixed address, which can be a server or a proxy.
     case address(RedisEndpoint)
-    /// The master that the sentinels name, with the login settings from `server`.
+    /// The master reported by the sentinels, using the credentials from `server`.
     ///
-    /// The host and port of `server` are never connected to. However, `endpoints` lists them, so set them to those
-    /// of a sentinel.
+    /// We never connect to `server`'s own address. It does appear in `endpoints`, so set it to a sentinel's address.
     case sentinel(master: String, sentinels: [RedisEndpoint], server: RedisEndpoint)
 
     /// The server, followed by any sentinels.

@@ -1,6 +1,6 @@
 /// Asks the sentinels where the master is.
 @RedisActor final class Sentinels {
-    /// What one sentinel says.
+    /// A single sentinel's response.
     private struct Vote: Equatable {
         var master: RedisEndpoint
         /// The `config-epoch`, which counts failovers.
@@ -14,16 +14,18 @@
         var lastError = RedisError.timedOut
     }
 
-    /// How long we stay with a master that none of the responding sentinels names.
+    /// How long to keep using a master that the sentinels no longer report.
     private static let catchUpTime = Duration.seconds(3)
 
     private let masterName: String
-    /// The login for the master, whose host and port come from the sentinels.
+    /// The master's credentials.
+    ///
+    /// The host and port come from the sentinels.
     private let server: RedisEndpoint
     private let links: [RedisLink]
-    /// The answer that we follow.
+    /// The vote for the master we are currently using.
     private var accepted: Vote?
-    /// Since when no sentinel has confirmed the accepted answer, or nil while one does.
+    /// When the sentinels stopped confirming `accepted`, or nil if it is still confirmed.
     private var unconfirmedSince: ContinuousClock.Instant?
 
     nonisolated init(
@@ -37,7 +39,7 @@
         links = sentinels.map { RedisLink(to: .server($0), connector: connector) }
     }
 
-    /// The master of the latest failover that any sentinel has reported.
+    /// Returns the master from the most recent failover reported by any sentinel.
     ///
     /// A higher epoch wins immediately. A lower one usually comes from a sentinel that has not heard of a failover yet,
     /// and must not send us back to the old master. However, sentinels that were reinstalled count from zero again, so
@@ -73,7 +75,8 @@
 
     /// Asks all sentinels, and returns as soon as a majority has responded or all have finished.
     private func pollMajority() async -> Poll {
-        // A task group would wait for an unresponsive sentinel. These tasks end by themselves, as each step times out.
+        // Use unstructured tasks, because a task group would wait for an unresponsive sentinel. Each step has a
+        // timeout, so the tasks always finish.
         let (results, continuation) = AsyncStream.makeStream(of: Result<Vote, RedisError>.self)
         for link in links {
             Task {

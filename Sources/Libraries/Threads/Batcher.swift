@@ -1,6 +1,8 @@
 import Synchronization
 
-/// Implements group commit: items are processed one batch at a time, and those that arrive meanwhile form the next one.
+/// Processes items in batches (group commit).
+///
+/// Items that arrive while a batch is running form the next batch.
 ///
 /// Under load, many items share one disk sync or one round trip. A single item never waits for others to join it.
 /// The queue has no limit, so callers must limit how many items they have pending.
@@ -25,7 +27,7 @@ package final class Batcher<Item: Sendable, Output: Sendable>: Sendable {
     /// - Parameters:
     ///   - maxBatchSize: The maximum number of items in a batch.
     ///   - thread: Where batches are processed, or nil for the cooperative pool.
-    ///   - process: Receives a batch, which is never empty, and returns one output per item. It is never cancelled, so
+    ///   - process: Receives a non-empty batch and returns one output per item. It is never cancelled, so
     ///     it needs its own timeout.
     package init(
         maxBatchSize: Int = 100,

@@ -1,7 +1,7 @@
 package import NIOCore
 
 extension EventLoopFuture where Value: Sendable {
-    /// Waits for the future to succeed, and returns nil if it has not by the deadline.
+    /// Returns the future's value, or nil if it does not succeed before the deadline.
     ///
     /// The work behind the future continues, so several callers can wait for it with different deadlines. The timer
     /// runs on the future's event loop, where a busy cooperative pool cannot delay it. Cancellation is ignored.

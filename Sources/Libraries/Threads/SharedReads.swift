@@ -1,6 +1,6 @@
-/// Lets callers that ask for the same key at about the same time share one read.
+/// Coalesces concurrent reads of the same key.
 ///
-/// A caller joins a read that is still running, or that began less than `lifetime` ago, even if it failed.
+/// A read is reused if it is still running or started less than `lifetime` ago. Failed reads are reused too.
 package actor SharedReads<Key: Hashable & Sendable, Value: Sendable> {
     private struct Read {
         let task: Task<Value, Never>
@@ -18,10 +18,10 @@ package actor SharedReads<Key: Hashable & Sendable, Value: Sendable> {
     /// Returns the result of a shared read, and starts one if there is none.
     ///
     /// - Parameters:
-    ///   - key: What is read.
+    ///   - key: The key to read.
     ///   - forceRefresh: Whether the result must include everything that was written before this call.
-    ///   - load: The read. It must end by itself, because a caller that is cancelled does not cancel it for the others.
-    /// - Returns: What `load` has returned, for this caller or an earlier one.
+    ///   - load: Performs the read. It is never cancelled, so it needs its own timeout.
+    /// - Returns: The result of `load`, from either this call or an earlier one.
     package func value(
         for key: Key,
         forceRefresh: Bool = false,
@@ -41,7 +41,7 @@ package actor SharedReads<Key: Hashable & Sendable, Value: Sendable> {
         return value
     }
 
-    /// Frees the results that are too old to be shared, which otherwise happens with the next request.
+    /// Evicts expired results without waiting for the next read.
     package func removeStale() {
         reads = reads.filter { $0.value.isRunning || .now < $0.value.staleAt }
     }

@@ -1,5 +1,5 @@
 extension Task<Never, Never> {
-    /// Sleeps between two rounds of a loop, and returns false as soon as the task is cancelled.
+    /// Sleeps for `duration`, returning false early if the task is cancelled.
     package static func pause(for duration: Duration) async -> Bool {
         do {
             try await sleep(for: duration)

@@ -2,9 +2,9 @@ import CLinux
 package import NIOCore
 import NIOPosix
 
-/// A thread for tasks that must neither queue behind those in the cooperative pool nor delay them.
+/// A dedicated thread that isolates its tasks from the cooperative pool, so that neither delays the other.
 ///
-/// It lasts as long as the process. Nothing on it may block.
+/// The thread runs for the lifetime of the process and must never be blocked.
 package final class TaskThread: TaskExecutor {
     /// Linux 6.12 and later schedules a thread sooner if it asks for short time slices; see `sched_setattr(2)`.
     private static let timeSliceNanoseconds: UInt64 = 100_000
@@ -13,7 +13,7 @@ package final class TaskThread: TaskExecutor {
     package let loop: any EventLoop
 
     /// Starts the thread.
-    /// - Parameter isUrgent: whether its work is short and must not be late, so that the kernel should prefer it.
+    /// - Parameter isUrgent: Whether to ask the kernel to prioritize the thread for short, latency-sensitive work.
     package init(isUrgent: Bool = true) {
         loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
         if isUrgent {

@@ -5,23 +5,25 @@ import KeeperConfiguration
 import Localization
 
 extension AppCommand {
-    /// Options for a callback's keys, which are never passed as arguments because other users could see them.
+    /// Options for reading callback keys.
+    ///
+    /// The keys are never passed as arguments, because other users could see them.
     struct CallbackKeyOptions: ParsableArguments {
-        @Option(help: ArgumentHelp(en: "The file that contains the callback Token.", zh: "存放 Token 的文件。"))
+        @Option(help: ArgumentHelp(en: "A file containing the callback Token.", zh: "存放 Token 的文件。"))
         var tokenFile: String?
 
-        @Option(help: ArgumentHelp(en: "The file that contains the EncodingAESKey.", zh: "存放 EncodingAESKey 的文件。"))
+        @Option(help: ArgumentHelp(en: "A file containing the EncodingAESKey.", zh: "存放 EncodingAESKey 的文件。"))
         var aesKeyFile: String?
 
         @Option(
             help: ArgumentHelp(
-                en: "The encryption mode: plain or safe. Use safe for compatible mode too.",
+                en: "The encryption mode: 'plain' or 'safe'. For WeChat's compatible mode, use 'safe'.",
                 zh: "消息加密方式：plain（明文）或 safe（安全、兼容模式）。"
             )
         )
         var mode: String?
 
-        /// The settings for which an option was given.
+        /// Returns the settings specified on the command line.
         func read() throws -> [String: JSONValue] {
             let token = try tokenFile.map { try Secret(file: $0, source: "--token-file") }
             let aesKey = try aesKeyFile.map { try Secret(file: $0, source: "--aes-key-file") }
@@ -80,7 +82,10 @@ extension AppCommand {
 
         @Option(
             help: ArgumentHelp(
-                en: "Set to true or only to forward this subscriber's replies to WeChat.",
+                en: """
+                    Forward this subscriber's replies to WeChat. With 'true', WeChat gets a success response even \
+                    if the subscriber fails. With 'only', nothing is queued and retries are left to WeChat.
+                    """,
                 zh: "需要把该订阅方的回复转给微信时，填 true 或 only。"
             )
         )
@@ -97,7 +102,8 @@ extension AppCommand {
             let values = ["id": id, "url": to, "client": client, "replies": replies]
             var subscriber = values.compactMapValues { $0.map(JSONValue.text) }.merging(try keys.read()) { $1 }
             subscriber["types"] = JSONValue(optionValues: types)
-            // Without a `token`, a subscriber of the same name and destination would keep its secrets.
+            // Always send `token`. If it is omitted, an existing subscriber with the same name and destination keeps
+            // its old secrets.
             subscriber["token"] = subscriber["token"] ?? .null
             subscriber = try other.applied(to: subscriber)
             try await replaceSubscriber(id, of: appid, with: .mapping(subscriber), at: node)
@@ -120,7 +126,9 @@ extension AppCommand {
 
     private static let subscriberHelp = ArgumentHelp(en: "The subscriber's name.", zh: "订阅方的名称。")
 
-    /// Replaces one subscriber, listing the others by name to keep them, and fails if the app changes concurrently.
+    /// Replaces a subscriber, or removes it if `replacement` is nil.
+    ///
+    /// The request lists the other subscribers by name, so they are kept. It fails if the app is modified concurrently.
     private static func replaceSubscriber(
         _ id: String,
         of appid: String,

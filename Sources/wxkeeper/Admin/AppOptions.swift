@@ -2,14 +2,16 @@ import ArgumentParser
 import KeeperConfiguration
 import Localization
 
-/// Options for an app's settings other than its secret, which the node validates.
+/// Options for an app's settings, excluding its secret.
+///
+/// Validation is left to the node.
 struct AppOptions: ParsableArguments {
     @Option(help: ArgumentHelp(en: "The app's display name.", zh: "应用名称。"))
     var name: String?
 
     @Option(
         help: ArgumentHelp(
-            en: "The kind of app: official-account, mini-program or wecom.",
+            en: "The kind of app: 'official-account', 'mini-program' or 'wecom'.",
             zh: "应用类型：official-account（公众号）、mini-program（小程序）或 wecom（企业微信）。"
         )
     )
@@ -20,7 +22,7 @@ struct AppOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "The token API to use: stable or classic.",
+            en: "The token API to use: 'stable' or 'classic'.",
             zh: "获取 token 的接口：stable（稳定版）或 classic（普通版）。"
         )
     )
@@ -29,7 +31,7 @@ struct AppOptions: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(
-            en: "The ticket types to fetch: jsapi, wx_card, agent_config.",
+            en: "The ticket types to fetch: 'jsapi', 'wx_card', 'agent_config'.",
             zh: "需要维护的 ticket 类型：jsapi、wx_card、agent_config。"
         )
     )
@@ -52,7 +54,7 @@ struct AppOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "Set to appsecret to let programs use the AppSecret as their key.",
+            en: "Pass 'appsecret' to let programs use the AppSecret as their key.",
             zh: "填 appsecret 表示允许程序直接用 AppSecret 当密钥。"
         )
     )
@@ -60,7 +62,7 @@ struct AppOptions: ParsableArguments {
 
     @OptionGroup var other: SetOption
 
-    /// The settings for which an option was given.
+    /// Returns the settings specified on the command line.
     func settings() throws(CommandError) -> [String: JSONValue] {
         let values = ["name": name, "kind": kind, "corpid": corpid, "api": api, "drop-in": dropIn]
         var settings = values.compactMapValues { $0.map(JSONValue.text) }

@@ -29,7 +29,7 @@ struct ClientCommand: ParsableCommand {
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "List the clients, with the time and address of each key's last use.",
+                en: "List clients, showing when and where each key was last used.",
                 zh: "列出客户端，以及每个密钥最近的使用时间和来源地址。"
             ).translated
         )
@@ -66,7 +66,7 @@ struct ClientCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
             abstract: Localized(
-                en: "Change a client's permissions. Its keys and any omitted settings are kept.",
+                en: "Change a client's permissions. Its keys and other settings are left unchanged.",
                 zh: "修改客户端的权限；密钥和未指定的配置保持不变。"
             ).translated
         )
@@ -120,7 +120,7 @@ struct ClientCommand: ParsableCommand {
     struct Revoke: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Permanently revoke a client's keys and passes, even if it is defined in the configuration file.",
+                en: "Permanently revoke a client's access. Also works for clients in the configuration file.",
                 zh: "永久吊销客户端的密钥和通行证，配置文件里的客户端也可以吊销。"
             ).translated
         )
@@ -136,7 +136,7 @@ struct ClientCommand: ParsableCommand {
     }
 }
 
-/// The fields of a client that the commands print.
+/// The client fields that these commands print.
 private struct ClientReply: Decodable {
     let id: String
     let source: Registry.Source
@@ -150,7 +150,7 @@ private struct ClientReply: Decodable {
 private struct ClientList: Decodable {
     let clients: [ClientReply]
 
-    /// One line for each key.
+    /// A table with one row per key.
     var terminalText: String {
         var table = TextTable(columns: AdminPhrase.clientColumns)
         for client in clients {

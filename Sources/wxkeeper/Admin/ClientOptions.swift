@@ -2,11 +2,13 @@ import ArgumentParser
 import KeeperConfiguration
 import Localization
 
-/// Options for a client's settings, which the node validates.
+/// Options for a client's settings.
+///
+/// Validation is left to the node.
 struct ClientOptions: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
-        help: ArgumentHelp(en: "The appids the client can access, or all.", zh: "可以访问的 appid，或 all。")
+        help: ArgumentHelp(en: "The appids the client can access, or 'all'.", zh: "可以访问的 appid，或 all。")
     )
     var apps: [String] = []
 
@@ -15,7 +17,7 @@ struct ClientOptions: ParsableArguments {
         help: ArgumentHelp(
             en: """
                 The client's permissions: read, refresh, login, call, listen, observe, operate, admin. New clients \
-                default to read,refresh.
+                default to 'read,refresh'.
                 """,
             zh: "权限：read、refresh、login、call、listen、observe、operate、admin。新客户端默认为 read,refresh。"
         )
@@ -37,7 +39,7 @@ struct ClientOptions: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(
-            en: "Per-node rate limits, such as reads=100/s,calls=20/s.",
+            en: "Per-node rate limits, such as 'reads=100/s,calls=20/s'.",
             zh: "在每个节点上的限速，例如 reads=100/s,calls=20/s。"
         )
     )
@@ -45,7 +47,7 @@ struct ClientOptions: ParsableArguments {
 
     @OptionGroup var other: SetOption
 
-    /// The settings for which an option was given.
+    /// Returns the settings specified on the command line.
     func settings() throws(CommandError) -> [String: JSONValue] {
         var settings: [String: JSONValue] = [:]
         settings["apps"] = apps == ["all"] ? .text("all") : JSONValue(optionValues: apps)

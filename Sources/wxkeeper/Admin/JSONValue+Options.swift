@@ -16,7 +16,7 @@ extension [String] {
 }
 
 extension String {
-    /// The path of a nested key, such as `limits.reads`.
+    /// The components of a dotted key such as `limits.reads`.
     var splitAtDots: [String] {
         split(separator: ".", omittingEmptySubsequences: false).map(String.init)
     }

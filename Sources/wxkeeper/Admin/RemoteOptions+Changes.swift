@@ -2,7 +2,7 @@ import Basics
 import CurlClient
 import KeeperConfiguration
 
-/// The fields that the responses to all changes share.
+/// The fields common to all responses to change requests.
 struct ChangeReply: Decodable {
     let pending: [String]
 }
@@ -42,7 +42,7 @@ extension RemoteOptions {
         try await change("DELETE", path, query: Self.query(isForced: isForced))
     }
 
-    /// Like `print`, and warns of the nodes that have not confirmed the change.
+    /// Prints the response and warns about any nodes that have not confirmed the change.
     func printChange<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
         try print(response, describe: describe)
         if let reply = try? JSON.decode(ChangeReply.self, from: response.body), !reply.pending.isEmpty {

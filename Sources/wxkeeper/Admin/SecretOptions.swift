@@ -4,9 +4,11 @@ import Glibc
 import KeeperConfiguration
 import Localization
 
-/// Options for reading a new AppSecret, which is never passed as an argument because other users could see it.
+/// Options for reading a new AppSecret.
+///
+/// The secret is never passed as an argument, because other users could see it.
 struct SecretOptions: ParsableArguments {
-    @Option(help: ArgumentHelp(en: "The file that contains the AppSecret.", zh: "存放 AppSecret 的文件。"))
+    @Option(help: ArgumentHelp(en: "A file containing the AppSecret.", zh: "存放 AppSecret 的文件。"))
     var secretFile: String?
 
     @Flag(

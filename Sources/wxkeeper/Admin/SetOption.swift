@@ -3,19 +3,19 @@ import Basics
 import KeeperConfiguration
 import Localization
 
-/// Sets any key of the configuration file, so that a new setting needs no option of its own.
+/// The `--set` option, for settings that have no dedicated option.
 struct SetOption: ParsableArguments {
     @Option(
         name: .customLong("set"),
         help: ArgumentHelp(
-            en: "Set any configuration key; can be repeated. Write a list as JSON. Do not use it for secrets.",
+            en: "Set any configuration key. Can be repeated. Use JSON for lists. Do not pass secrets this way.",
             zh: "设置任意配置项，可多次使用。列表请写成 JSON 数组；不要用它传密钥。",
             valueName: "key=value"
         )
     )
     var assignments: [String] = []
 
-    /// Adds the assignments to the settings from other options, overriding those.
+    /// Applies the assignments on top of `settings`.
     func applied(to settings: [String: JSONValue]) throws(CommandError) -> [String: JSONValue] {
         var settings = JSONValue.mapping(settings)
         for assignment in assignments {

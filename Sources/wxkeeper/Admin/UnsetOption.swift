@@ -10,7 +10,9 @@ struct UnsetOption: ParsableArguments {
     )
     var unset: [String] = []
 
-    /// Adds a null for each setting to unset, and throws if there is nothing to change.
+    /// Returns `settings` with a null added for each setting to unset.
+    ///
+    /// - Throws: If there is nothing to change.
     func patch(with settings: [String: JSONValue]) throws(CommandError) -> [String: JSONValue] {
         var patch = JSONValue.mapping(settings)
         for key in unset.splitAtCommas where patch[at: key.splitAtDots] == nil {

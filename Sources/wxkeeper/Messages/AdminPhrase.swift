@@ -43,7 +43,7 @@ package enum AdminPhrase {
         let old = oldKeyExpiry.map { Localized(en: "is valid until \($0)", zh: "将在 \($0) 失效") }
         let oldKeyStatus = old ?? Localized(en: "has been revoked", zh: "已失效")
         return Localized(
-            en: "The old key of client \(id) \(oldKeyStatus). Save the new one now, as it will not be shown again:",
+            en: "The old key for client \(id) \(oldKeyStatus). Save the new one now, as it will not be shown again:",
             zh: "客户端 \(id) 的旧密钥\(oldKeyStatus)。新密钥只显示这一次，请立即保存："
         )
     }

@@ -1,7 +1,7 @@
 package import Basics
 package import Localization
 
-/// Messages about the process, files and keys that all commands share.
+/// Messages shared by all commands.
 package enum CommandPhrase {
     package static let warningLabel = Localized(en: "warning: ", zh: "警告：")
 
@@ -106,7 +106,7 @@ package enum CommandPhrase {
         zh: "不是本机地址（云服务器请填内网 IP）"
     )
 
-    /// What a node with the default key prints once it listens.
+    /// The startup banner for a node that uses the default key.
     package static func greeting(tokenCommand: String, url: String, consoleKeyPath: String) -> Localized {
         Localized(
             en: """

@@ -2,7 +2,7 @@ package import Localization
 
 /// The prompts and output of `wxkeeper init`.
 package enum InitPhrase {
-    // MARK: Questions, each with the rule that is shown after a wrong answer
+    // MARK: Prompts and validation hints
 
     package static let appidPrompt = Localized(en: "AppID (for WeCom, the corpid)", zh: "AppID（企业微信填企业 ID）")
     package static let appidRule = Localized(
@@ -46,7 +46,7 @@ package enum InitPhrase {
         zh: "节点不能重名；\(CommandPhrase.nameRule)"
     )
 
-    // MARK: Mistakes
+    // MARK: Errors
 
     package static func requiredWithoutTerminal(option: String) -> Localized {
         Localized(en: "\(option) is required when there is no terminal", zh: "没有终端时必须指定 \(option)")
@@ -85,7 +85,7 @@ package enum InitPhrase {
     package static func publicAddressChanged(to address: String) -> Localized {
         Localized(
             en:
-                "node.public was an address of the other node, and is now \(verbatim: address); edit it if that is wrong",
+                "node.public pointed to the other node and was changed to \(verbatim: address); edit it if needed",
             zh: "node.public 原来是已有节点的地址，已改为 \(verbatim: address)；如果不对，请手动修改"
         )
     }

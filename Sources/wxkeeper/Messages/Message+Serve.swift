@@ -2,7 +2,7 @@ import Basics
 package import KeeperCore
 package import Localization
 
-/// What `wxkeeper serve` writes to the log as it starts, reloads and stops.
+/// Log messages for startup, reload and shutdown.
 extension Message {
     // MARK: Starting
 
@@ -34,7 +34,7 @@ extension Message {
                     """,
                 zh: "最多只能打开 \(count) 个文件，因此连接数上限降为 \(connections)，网关并发上限降为 \(calls)"
             ),
-            advice: Localized(en: "raise ulimit -n to 65536", zh: "请把 ulimit -n 调到 65536")
+            advice: Localized(en: "raise `ulimit -n` to 65536", zh: "请把 `ulimit -n` 调到 65536")
         )
     }
 
@@ -42,8 +42,8 @@ extension Message {
         code: "no-reload-socket",
         severity: .warning,
         summary: Localized(
-            en: "cannot create reload.sock in node.state, so wxkeeper reload will not find this node",
-            zh: "无法在 node.state 下创建 reload.sock，wxkeeper reload 将找不到本节点"
+            en: "cannot create reload.sock in node.state, so `wxkeeper reload` will not find this node",
+            zh: "无法在 node.state 下创建 reload.sock，`wxkeeper reload` 将找不到本节点"
         ),
         advice: Localized(
             en: "use a writable directory with a path of at most 95 bytes, or reload with SIGHUP",
@@ -88,7 +88,9 @@ extension Message {
         )
     }
 
-    /// Pass `node` for the alarm, which other nodes also show, and omit it for the node's own log.
+    /// Reports a failed reload.
+    ///
+    /// Pass `node` when raising an alarm, because other nodes display it too. Omit it when logging.
     package static func reloadFailed(on node: NodeName? = nil, cause: Message) -> Message {
         Message(
             code: "reload-failed",
@@ -101,9 +103,9 @@ extension Message {
         )
     }
 
-    /// A log line for one configuration error that a reload found.
+    /// A log message for a configuration error found during a reload.
     ///
-    /// Unlike other strings it is not truncated, because the advice comes at the end.
+    /// `error` is not truncated, because the advice comes at the end.
     package static func reloadFailed(error: String) -> Message {
         let cause = Message(
             code: "reload-invalid",

@@ -1,6 +1,8 @@
 package import Localization
 
-/// The output of `wxkeeper reload`, apart from the result, which the node formats.
+/// The output of `wxkeeper reload`.
+///
+/// The reload result itself is formatted by the node.
 package enum ReloadPhrase {
     package static func noNode(socket: String) -> Localized {
         Localized(
@@ -18,7 +20,7 @@ package enum ReloadPhrase {
     package static func permissionDenied(socket: String) -> Localized {
         Localized(
             en:
-                "cannot connect to \(verbatim: socket): permission denied; run this command as root or as the node's user",
+                "cannot connect to \(verbatim: socket): permission denied; run this as root or as the node's user",
             zh: "没有权限连接 \(verbatim: socket)；请以 root 或运行节点的用户执行本命令"
         )
     }

@@ -98,7 +98,7 @@ package enum RemotePhrase {
         Localized(en: "EVENT", zh: "事件"),
     ]
 
-    /// Both parts are whole sentences that the node has already translated.
+    /// Combines a summary and a reason that the node has already translated.
     package static func historyEvent(_ summary: String, reason: String?) -> Localized {
         guard let reason else { return Localized(verbatim: summary) }
         return Localized(

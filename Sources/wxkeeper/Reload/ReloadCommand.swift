@@ -11,19 +11,19 @@ struct ReloadCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "reload",
         abstract: Localized(
-            en: "Reload the configuration of a running node.",
+            en: "Reload a running node's configuration.",
             zh: "让运行中的节点重新加载配置。"
         ).translated,
         discussion: Localized(
             en: """
                 Run this command on the node's machine, as root or as the node's user. No key is required. Exits with \
-                78 if the configuration is invalid, or 69 if the node is not running.
+                status 78 if the configuration is invalid, or 69 if the node is not running.
                 """,
             zh: "请在节点所在的机器上，以 root 或运行节点的用户执行，不需要密钥。退出码：78 节点发现配置有误，69 节点没有运行。"
         ).translated
     )
 
-    /// Longer than the node's timeout for reading its files, and shorter than systemd's timeout for a reload.
+    /// Longer than the node's read timeout, but shorter than systemd's reload timeout.
     private static let timeout = Reloader.readTimeout + .seconds(15)
 
     @OptionGroup var config: ConfigOption
@@ -34,7 +34,7 @@ struct ReloadCommand: AsyncParsableCommand {
         do {
             stateFolder = try Configuration.stateFolder(file: config.file, environment: environment)
         } catch {
-            // The node should still raise its alarm for a broken file, so look for it in the default state folder.
+            // The file is invalid, but the node should still raise an alarm. Try the default state directory.
             let defaultFolder = try Configuration.stateFolder(file: nil, environment: environment)
             guard let result = try? await requestReload(in: defaultFolder) else { throw error }
             return try report(result, otherwise: error)
@@ -75,7 +75,9 @@ struct ReloadCommand: AsyncParsableCommand {
         return result
     }
 
-    /// Prints the result, and throws `notFound` if it comes from the node of another configuration.
+    /// Prints the result.
+    ///
+    /// - Throws: An error if the reload was rejected, or `notFound` if the node uses a different configuration file.
     private func report(_ result: ReloadResult, otherwise notFound: any Error) throws {
         switch result {
         case .applied(let summary, let warnings):

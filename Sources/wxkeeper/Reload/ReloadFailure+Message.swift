@@ -14,13 +14,13 @@ extension ReloadFailure {
                 ),
                 advice: Localized(
                     en: """
-                        fix the error and reload again; use sudo systemctl reload wxkeeper or wxkeeper reload --config \
-                        FILE. The node's log lists all errors. Do not restart the node until they are fixed, because \
-                        it would fail to start
+                        fix the error and reload again; use `sudo systemctl reload wxkeeper` or `wxkeeper reload \
+                        --config FILE`. The node's log lists all errors. Do not restart the node until they are \
+                        fixed, because it would fail to start
                         """,
                     zh: """
-                        请改正后重新加载。可以执行 sudo systemctl reload wxkeeper 或 wxkeeper reload --config \
-                        配置文件，全部错误见该节点的日志。改正之前不要重启节点，否则无法启动
+                        请改正后重新加载。可以执行 `sudo systemctl reload wxkeeper` 或 `wxkeeper reload --config \
+                        配置文件`，全部错误见该节点的日志。改正之前不要重启节点，否则无法启动
                         """
                 )
             )
@@ -33,7 +33,7 @@ extension ReloadFailure {
                     zh: "读取文件超过 \(time)仍未完成"
                 ),
                 advice: Localized(
-                    en: "check that no file is a pipe or on an unresponsive disk, then reload again",
+                    en: "check whether any of the files is a pipe or on an unresponsive disk, then reload again",
                     zh: "请检查配置和密钥文件是不是管道、所在磁盘是否卡住，然后重新加载"
                 )
             )
@@ -46,8 +46,8 @@ extension ReloadFailure {
                     zh: "\(item) 是在线添加的，而配置文件里出现了同名的项或相同的 publish 键"
                 ),
                 advice: Localized(
-                    en: "remove it from the file, or first run wxkeeper app remove or wxkeeper client revoke",
-                    zh: "请从配置文件中删除；或者先用 wxkeeper app remove 或 wxkeeper client revoke 删除在线添加的那一项"
+                    en: "remove it from the file, or first run `wxkeeper app remove` or `wxkeeper client revoke`",
+                    zh: "请从配置文件中删除；或者先用 `wxkeeper app remove` 或 `wxkeeper client revoke` 删除在线添加的那一项"
                 )
             )
         case .noClients:

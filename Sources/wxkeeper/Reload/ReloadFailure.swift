@@ -1,6 +1,6 @@
 package import KeeperCore
 
-/// Why a node has kept its previous configuration.
+/// The reason a reload failed.
 package enum ReloadFailure: Hashable, Sendable {
     /// `firstLocation` is the file, line and key of the first error.
     case invalid(firstLocation: Excerpt, count: Int)
@@ -8,6 +8,6 @@ package enum ReloadFailure: Hashable, Sendable {
     case timedOut(after: Duration)
     /// The new configuration would lock every caller out.
     case noClients
-    /// The new configuration uses the name, or one of the mirrors, of this item that was added at run time.
+    /// The new configuration has the same name or mirror as an item that was added at run time.
     case conflict(Inventory.Item)
 }

@@ -19,7 +19,7 @@ struct ReloadListener: Service {
 
     /// Creates the socket, or returns nil if that is not possible.
     ///
-    /// The caller must hold the folder's lock, because this replaces the socket that a crashed node has left behind.
+    /// The caller must hold the state directory lock, because this replaces any socket left behind by a crashed node.
     init?(stateFolder: String, configurationFile: String?, reloader: Reloader) async {
         let (calls, continuation) = AsyncStream.makeStream(of: Call.self)
         let bootstrap = ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
@@ -33,7 +33,7 @@ struct ReloadListener: Service {
         let path = ReloadSocket.path(in: stateFolder)
         let binding = bootstrap.bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
         guard let server = try? await binding.get() else { return nil }
-        // The umask of `serve` has kept other users out from the start.
+        // There is no race here, because the umask set by `serve` already denies access to other users.
         try? FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)
 
         self.server = server
@@ -58,7 +58,8 @@ struct ReloadListener: Service {
     }
 
     private func result(for request: ReloadSocket.Request) async throws -> ReloadResult {
-        // Two files can name the same state folder. We resolve our path each time, since Kubernetes repoints its links.
+        // Two configuration files can share a state directory, so compare their paths. Resolve ours every time, because
+        // Kubernetes swaps symlinks.
         let ownFile = try await BlockingWork.run { [configurationFile] in
             ReloadSocket.identity(ofFile: configurationFile)
         }

@@ -1,8 +1,8 @@
 /// A node's response to `wxkeeper reload`, already in the caller's language.
 enum ReloadResult: Codable, Sendable {
     case applied(summary: String, warnings: [String])
-    /// Nothing has changed.
+    /// The node kept its previous configuration.
     case rejected(reasons: [String])
-    /// The node was started with a different configuration file than the request names, and did not reload.
+    /// The node did not reload, because it uses a different configuration file.
     case otherFile
 }

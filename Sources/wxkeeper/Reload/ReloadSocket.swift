@@ -3,7 +3,7 @@ import FoundationEssentials
 import Localization
 import NIOCore
 
-/// The Unix socket in `node.state` through which `wxkeeper reload` reaches a node.
+/// The Unix socket in `node.state` that `wxkeeper reload` connects to.
 ///
 /// The command sends a `Request` and the node responds with a `ReloadResult`. Each is JSON, and ends when its sender
 /// closes its half of the connection. The file's mode is 0600, so only root and the node's user can connect.
@@ -23,7 +23,9 @@ enum ReloadSocket {
         path.map { URL(filePath: $0).absoluteURL.resolvingSymlinksInPath().path }
     }
 
-    /// Collects the peer's message, which is nil if it is malformed or too long.
+    /// Reads the peer's message and passes it to `handle`.
+    ///
+    /// `handle` receives nil if the message is malformed or too long.
     ///
     /// Call this in the initializer of a channel that allows half-closure.
     static func receive<Content: Decodable & Sendable>(

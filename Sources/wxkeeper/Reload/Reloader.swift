@@ -8,7 +8,9 @@ import Localization
 import Logging
 import ServiceLifecycle
 
-/// Reads a running node's configuration again, for SIGHUP and `wxkeeper reload`, one request at a time.
+/// Reloads the configuration in response to SIGHUP or `wxkeeper reload`.
+///
+/// Requests are handled one at a time.
 final class Reloader: Service {
     private struct Request {
         let language: Language
@@ -17,7 +19,9 @@ final class Reloader: Service {
 
     /// A hung disk must not block all later reloads or go unnoticed.
     static let readTimeout = Duration.seconds(30)
-    /// The maximum number of errors, and separately of warnings, that are logged or sent to the command.
+    /// The maximum number of problems to report.
+    ///
+    /// Errors and warnings are counted separately.
     private static let maxProblems = 1000
     /// The alarm includes the location of the first error, and has to fit into the node's entry in Redis.
     private static let maxLocationBytes = 160
@@ -31,7 +35,7 @@ final class Reloader: Service {
 
     /// Holds at most two requests, because `ReloadSignal` and `ReloadListener` each wait for their result.
     private let requests = AsyncStream.makeStream(of: Request.self)
-    /// Has no elements, and finishes when the node has started.
+    /// An empty stream that finishes once the node has started.
     private let startup = AsyncStream.makeStream(of: Never.self)
 
     init(
@@ -50,12 +54,16 @@ final class Reloader: Service {
         self.logger = logger
     }
 
-    /// Requests wait until this is called, because a reload ends by telling systemd that the node is ready.
+    /// Starts processing reload requests.
+    ///
+    /// Call this only after startup, because every reload ends by telling systemd that the node is ready.
     func startAcceptingRequests() {
         startup.continuation.finish()
     }
 
-    /// Returns once the node has applied or rejected its files, and throws only if the task is cancelled.
+    /// Requests a reload and waits for the result.
+    ///
+    /// - Throws: `CancellationError` if the task is cancelled.
     @discardableResult
     func reload(respondingIn language: Language) async throws -> ReloadResult {
         let (results, reply) = AsyncStream.makeStream(of: ReloadResult.self)
@@ -96,7 +104,7 @@ final class Reloader: Service {
         }
     }
 
-    /// Nil if reading takes too long.
+    /// Loads the configuration, or returns nil on timeout.
     private func readConfiguration() async throws -> Result<Configuration, ConfigurationError>? {
         try await BlockingWork.run(within: Self.readTimeout) { [source] in
             Result { () throws(ConfigurationError) in try source.load() }
@@ -135,7 +143,7 @@ final class Reloader: Service {
             logger.log(.reloadFailed(error: "\(problem)"))
         }
 
-        // Keep the end of the location, because the line and the key say more than the start of a long path.
+        // Truncate from the front, because the line and key are more useful than the start of a long path.
         let firstLocation = problems.first?.location.withoutControls() ?? ""
         let shortened = String(utf8: firstLocation.utf8.suffix(Self.maxLocationBytes))
         activeConfiguration.recordFailedReload(.invalid(firstLocation: Excerpt(shortened), count: problems.count))

@@ -19,7 +19,7 @@ struct CallsCommand: AsyncParsableCommand {
 
     @Argument(
         help: ArgumentHelp(
-            en: "Search for a rid, an errcode, or part of a path or name.",
+            en: "Search by WeChat request ID (rid), errcode, or part of a path or name.",
             zh: "按 rid、错误码，或路径、名称中的关键字搜索。"
         )
     )
@@ -82,7 +82,9 @@ struct CallsCommand: AsyncParsableCommand {
         return document.calls
     }
 
-    /// Timestamps are not enough, because another node's calls may arrive late, and two calls may be identical.
+    /// Returns the calls that are new since the previous poll.
+    ///
+    /// Comparing timestamps is not enough, because another node's calls may arrive late and two calls may be identical.
     private static func calls(
         in latest: [CallsDocument.Call],
         butNotIn known: [CallsDocument.Call]
@@ -94,7 +96,6 @@ struct CallsCommand: AsyncParsableCommand {
         }
     }
 
-    /// Prints a line for each call, oldest first.
     private func printOldestFirst(_ newestFirst: [CallsDocument.Call]) throws(CommandError) {
         guard !newestFirst.isEmpty else { return }
         let calls = Array(newestFirst.reversed())
@@ -130,6 +131,8 @@ struct CallsCommand: AsyncParsableCommand {
 }
 
 extension String {
-    /// A table's cell is never empty, so that scripts can count the columns.
+    /// The string, or a dash if it is empty.
+    ///
+    /// Table cells use this so that scripts can split rows on whitespace.
     var orDash: String { isEmpty ? "-" : self }
 }

@@ -6,8 +6,11 @@ import Localization
 struct HealthCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "health",
-        abstract: Localized(en: "Exit with 0 if a node is ready. No key is required.", zh: "节点就绪时返回 0，不需要密钥。")
-            .translated
+        abstract: Localized(
+            en: "Check whether a node is ready. Exits with status 0 if it is. No key is required.",
+            zh: "节点就绪时返回 0，不需要密钥。"
+        )
+        .translated
     )
 
     @Flag(

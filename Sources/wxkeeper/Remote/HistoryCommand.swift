@@ -21,7 +21,7 @@ struct HistoryCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            en: "The number of entries of each kind, from 1 to \(maxLimit).",
+            en: "The maximum number of entries per category, from 1 to \(maxLimit).",
             zh: "每类记录的条数，1 到 \(maxLimit)。"
         )
     )

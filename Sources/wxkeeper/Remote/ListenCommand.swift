@@ -18,7 +18,6 @@ struct ListenCommand: AsyncParsableCommand {
 
     private static let wait = Duration.seconds(25)
     private static let deliveryTimeout = Duration.seconds(60)
-    /// How often we check whether the next event may be sent.
     private static let sendPollInterval = Duration.milliseconds(5)
     /// These mean that the node rejected the key, the app or the request, so retrying is pointless.
     private static let nonRetryableStatuses = [400, 401, 403, 404]
@@ -32,7 +31,7 @@ struct ListenCommand: AsyncParsableCommand {
 
     func run() async throws {
         let target = try targetURL()
-        // A development server with one thread would wait on our idle connection, and accept no other.
+        // Disable keep-alive, because an idle connection would tie up a single-threaded development server.
         let program = CurlClient(usesKeepAlive: false)
         // The first fetch returns immediately, so a wrong key is reported before we claim to be listening.
         var events = try await fetch(waiting: .zero)
@@ -75,14 +74,17 @@ struct ListenCommand: AsyncParsableCommand {
         return document.events
     }
 
-    /// The node redelivers an event after a minute, when a slow program may still be working on it.
+    /// Fetches events, skipping any that are already pending.
+    ///
+    /// The node redelivers an event after a minute, even if a slow program is still processing it.
     private func fetch(skipping pendingIDs: Set<String>) async throws -> [EventsDocument.Event] {
-        // An pending event that fails during a long poll would be skipped although it is due, and be delayed by a minute.
+        // Keep the poll short while events are pending. If one failed during a long poll, we would skip its redelivery
+        // and delay it by another minute.
         let wait = pendingIDs.isEmpty ? Self.wait : .seconds(1)
         return try await fetch(waiting: wait).filter { !pendingIDs.contains($0.id) }
     }
 
-    /// Returns once the request starts to be sent, and so waits while the program is not running.
+    /// Starts sending the request, retrying until the program accepts the connection.
     private func send(_ request: CurlRequest, with program: CurlClient) async throws -> CurlStream {
         var delay = RetryDelay()
         while true {
@@ -91,7 +93,9 @@ struct ListenCommand: AsyncParsableCommand {
         }
     }
 
-    /// Prints a line without the event's content, where `status` is nil if the program did not respond.
+    /// Records the outcome of a delivery and prints a one-line summary.
+    ///
+    /// `status` is nil if the program did not respond. The event's content is never printed.
     private func finish(_ event: EventsDocument.Event, status: Int?, in pending: PendingEvents) throws {
         let isDelivered = status.map((200..<300).contains) ?? false
         pending.finish(event.id, isDelivered: isDelivered)
@@ -140,7 +144,7 @@ struct ListenCommand: AsyncParsableCommand {
     }
 }
 
-/// An event, and the request that takes it to the program.
+/// An event and the request that delivers it.
 private struct Delivery: Identifiable {
     let event: EventsDocument.Event
     let request: CurlRequest
@@ -158,7 +162,7 @@ private struct Delivery: Identifiable {
     }
 }
 
-/// The events that have been fetched, until they have failed or the node has confirmed their acknowledgement.
+/// Tracks each fetched event until it fails or is acknowledged.
 private final class PendingEvents: Sendable {
     private struct State {
         var window = SendWindow<Delivery>()
@@ -171,7 +175,7 @@ private final class PendingEvents: Sendable {
     /// The events that have been sent to the program.
     var sentIDs: Set<String> { state.withLock { $0.inFlight.union($0.delivered) } }
 
-    /// Whether all events have been sent to the program, and it has room for another.
+    /// Whether the queue is empty and the send window has a free slot.
     var needsMore: Bool { state.withLock { $0.window.availableSlots > 0 } }
 
     func add(_ deliveries: [Delivery]) {

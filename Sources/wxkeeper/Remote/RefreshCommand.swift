@@ -16,12 +16,13 @@ struct RefreshCommand: AsyncParsableCommand {
         abstract: Localized(en: "Fetch a new token from WeChat now.", zh: "立即向微信获取新的 token。").translated
     )
 
-    @Argument var appid: String
+    @Argument(help: ArgumentHelp(en: "The app's appid.", zh: "应用的 appid。"))
+    var appid: String
 
     @Option(
         help: ArgumentHelp(
             en: """
-                Instead of forcing a refresh, report that WeChat rejected the token in this file (- for standard \
+                Instead of forcing a refresh, report that WeChat rejected the token in this file ('-' for standard \
                 input).
                 """,
             zh: "只上报被微信拒绝的 token，从该文件读取（- 表示标准输入）。",

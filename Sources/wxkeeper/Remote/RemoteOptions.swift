@@ -9,12 +9,12 @@ import Localization
 /// The key is never passed as an argument, because other users could see it.
 struct RemoteOptions: ParsableArguments {
     private static let getTimeout = Duration.seconds(10)
-    /// The node may have to wait for a leader, and for WeChat.
+    /// Allows time for the node to wait for a leader and then for WeChat.
     private static let changeTimeout = Duration.seconds(70)
 
     @Option(
         help: ArgumentHelp(
-            en: "The URL of any node. You can also set WXKEEPER_URL.",
+            en: "The URL of any node in the cluster. You can also set WXKEEPER_URL.",
             zh: "任一节点的 URL，也可以设置 WXKEEPER_URL。"
         )
     )
@@ -22,13 +22,13 @@ struct RemoteOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "The file that contains the client key. You can also set WXKEEPER_KEY.",
+            en: "A file containing the client key. You can also set WXKEEPER_KEY.",
             zh: "客户端密钥文件，也可以设置 WXKEEPER_KEY。"
         )
     )
     var keyFile: String?
 
-    @Option(help: ArgumentHelp(en: "The CA that signed the node's certificate.", zh: "签发节点证书的 CA 文件。"))
+    @Option(help: ArgumentHelp(en: "The CA file used to verify the node.", zh: "签发节点证书的 CA 文件。"))
     var caFile: String?
 
     @OptionGroup var output: OutputOption
@@ -61,7 +61,9 @@ struct RemoteOptions: ParsableArguments {
         try await change("POST", path, body: JSON.encode(body))
     }
 
-    /// Sends a request that changes something, with a JSON body and without retrying.
+    /// Sends a mutating request with a JSON body.
+    ///
+    /// The request is never retried.
     func change(
         _ method: String,
         _ path: String,
@@ -81,7 +83,7 @@ struct RemoteOptions: ParsableArguments {
         return try await send(request, to: node, timeout: Self.changeTimeout)
     }
 
-    /// Prints the raw response with `--json`, or else the text that `describe` returns for its body.
+    /// Prints the response body, formatted by `describe` unless `--json` is set.
     ///
     /// - Throws: The node's error, or an error saying that the response did not come from a node.
     func print<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
@@ -89,7 +91,9 @@ struct RemoteOptions: ParsableArguments {
         try Terminal.print(output.json ? response.text.trimmed : describe(body))
     }
 
-    /// Decodes the body of a response, and throws the same errors as `print`.
+    /// Decodes the response body.
+    ///
+    /// - Throws: The same errors as `print`.
     func body<Body: Decodable>(of response: CurlResponse) throws(CommandError) -> Body {
         guard response.status == 200, let body = try? JSON.decode(Body.self, from: response.body, snakeCase: true)
         else { throw error(in: response) }
@@ -130,7 +134,7 @@ struct RemoteOptions: ParsableArguments {
             return try Secret(word: key.trimmed, source: "WXKEEPER_KEY")
         }
 
-        // Never send the key that a local node generated to another machine.
+        // Use the locally generated key only for loopback addresses, so that it never leaves this machine.
         let defaultStateFolder = NodeSettings.defaultState(ProcessEnvironment.variables)
         let stateFolder = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? defaultStateFolder
         let defaultKey = DefaultKey(path.hasPrefix("/admin/") ? .admin : .programs, stateFolder: stateFolder)

@@ -5,7 +5,7 @@ import Localization
 import TokenAPI
 
 extension StatusDocument {
-    /// What `wxkeeper status` prints: what is wrong, then the nodes, then the tokens.
+    /// The output of `wxkeeper status`: problems first, followed by nodes and tokens.
     var terminalText: String {
         var paragraphs = problems.isEmpty ? [summary] : problems.map(\.terminalText)
         paragraphs.append(nodesText)
@@ -44,7 +44,7 @@ extension StatusDocument {
     private func role(of peer: Peer) -> Localized {
         if peer.leader { return RemotePhrase.leader }
 
-        // Without Redis the list may be stale: another node may be the leader by now, or be gone.
+        // While Redis is unavailable, the list may be stale. Another node may have become leader or gone down.
         let isRedisUnavailable = stale || redis == .unreachable || redis == .rejecting
         return isRedisUnavailable ? RemotePhrase.roleUnknown : RemotePhrase.follower
     }
@@ -103,7 +103,7 @@ extension CredentialCondition {
     }
 }
 
-/// Such as `Shop (wx0123456789abcdef)`.
+/// Returns a label such as `Shop (wx0123456789abcdef)`.
 func appLabel(appid: String, name: String?) -> String {
     guard let name else { return appid }
     return "\(name) (\(appid))"

@@ -14,7 +14,7 @@ struct TicketCommand: AsyncParsableCommand {
     @Argument(help: .optionalAppID) var appid: String?
     @Option(
         help: ArgumentHelp(
-            en: "The ticket type: jsapi, wx_card, agent_config.",
+            en: "The ticket type: 'jsapi', 'wx_card' or 'agent_config'.",
             zh: "ticket 类型：jsapi、wx_card、agent_config。"
         )
     ) var type = "jsapi"

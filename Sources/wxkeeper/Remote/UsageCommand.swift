@@ -6,7 +6,7 @@ struct UsageCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "usage",
         abstract: Localized(
-            en: "Show a day's calls and reads by client, app and path.",
+            en: "Show daily usage by client, app and path.",
             zh: "按客户端、应用和路径查看一天的用量。"
         ).translated
     )

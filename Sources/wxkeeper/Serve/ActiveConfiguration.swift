@@ -7,15 +7,17 @@ import KeeperNode
 import KeeperStore
 import Synchronization
 
-/// The configuration in effect, and the only way to change it while the node runs.
+/// Holds the current configuration and serializes changes to it.
 ///
 /// Reloads and certificate renewals run in different tasks. Each applies its change while holding the lock, so neither
 /// can undo the other's.
 final class ActiveConfiguration: Sendable {
     private struct State {
-        /// Holds the certificates from startup, while `certificates` has the ones in use.
+        /// The current configuration, except that its certificates are not updated after startup.
         var configuration: Configuration
-        /// Has the same roles for as long as the node runs, because turning TLS on or off needs a restart.
+        /// The certificates in use.
+        ///
+        /// The set of roles never changes, because turning TLS on or off requires a restart.
         var certificates: [CertificateRole: LoadedCertificates]
     }
 
@@ -36,9 +38,9 @@ final class ActiveConfiguration: Sendable {
 
     // MARK: Reloading
 
-    /// Applies the apps, clients and certificates of `next`, and clears the alarm about a failed reload.
+    /// Applies the apps, clients and certificates from `next`, and clears the failed-reload alarm.
     ///
-    /// - Returns: An alarm for each role whose previous certificates had to stay in use.
+    /// - Returns: An alarm for each role whose new certificates could not be installed.
     func apply(_ next: Configuration) async -> [Alarm] {
         var alarms: [Alarm] = []
         let applied = state.withLock { state in
@@ -66,7 +68,7 @@ final class ActiveConfiguration: Sendable {
         node.alarmBoard.set([alarm], from: Self.alarmSource)
     }
 
-    /// Returns the sections in which `next` has changes that `apply` cannot make.
+    /// Returns the sections that changed in `next` but require a restart to take effect.
     func sectionsNeedingRestart(for next: Configuration) -> [String] {
         state.withLock { $0.configuration.sectionsNeedingRestart(for: next) }
     }
@@ -77,15 +79,15 @@ final class ActiveConfiguration: Sendable {
         CertificateRole.allCases.filter { certificates(for: $0) != nil }
     }
 
-    /// Nil if the node does not use TLS in this role.
+    /// Returns the certificates for `role`, or nil if it does not use TLS.
     func certificates(for role: CertificateRole) -> LoadedCertificates? {
         state.withLock { $0.certificates[role] }
     }
 
-    /// Uses `renewed` for new connections, and changes nothing else.
+    /// Switches new connections to the `renewed` certificates.
     ///
-    /// - Returns: False if a reload has replaced `previous` meanwhile. The reload wins, because it may name other files.
-    /// - Throws: A `CertificateFailure` if `previous` has to stay in use.
+    /// - Returns: False if a reload already replaced `previous`. The reload wins, because it may use other files.
+    /// - Throws: `CertificateFailure` if `renewed` cannot be installed.
     func replace(_ previous: LoadedCertificates, with renewed: LoadedCertificates) throws -> Bool {
         try state.withLock { state in
             guard state.certificates[renewed.role] == previous else { return false }

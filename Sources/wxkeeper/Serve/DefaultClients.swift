@@ -5,19 +5,19 @@ import KeeperCore
 import Localization
 import Logging
 
-/// Adds clients for the `DefaultKey`s to a node that was started without any, and does nothing otherwise.
+/// Provides clients for the `DefaultKey`s when a node starts with no clients configured.
 struct DefaultClients {
     private var programs: Client?
     private var admin: Client?
     private let hasFile: Bool
     private var greeting: String?
 
-    /// Decides once, at the start, which of the keys the node uses, and creates those that are missing.
+    /// Determines which default keys the node needs, and generates any that are missing.
     init(for configuration: Configuration, hasFile: Bool) throws(CommandError) {
         self.hasFile = hasFile
         let programsKey = DefaultKey(.programs, stateFolder: configuration.node.state)
         let adminKey = DefaultKey(.admin, stateFolder: configuration.node.state)
-        // Each node of a cluster would generate different keys. A single node that joins one keeps its existing keys.
+        // Don't generate keys in a cluster, because they would differ between nodes. Existing keys are still used.
         let mayCreate = configuration.cluster == nil
 
         if needsDefaultAdmin(configuration), mayCreate || adminKey.exists {
@@ -42,7 +42,8 @@ struct DefaultClients {
         return configuration
     }
 
-    // A file lists all of its clients or none. Without one, each of the two keys has a variable of its own.
+    // Any client in a configuration file disables both defaults. If there is no file, each default key can be
+    // overridden separately with an environment variable.
 
     private func needsDefaultClient(_ configuration: Configuration) -> Bool {
         hasFile ? configuration.clients.isEmpty : configuration.clients.allSatisfy { $0.can(.admin) }
@@ -52,7 +53,9 @@ struct DefaultClients {
         hasFile ? configuration.clients.isEmpty : !configuration.clients.contains { $0.can(.admin) }
     }
 
-    /// Warns if a key on disk no longer works, and may block while it reads the disk.
+    /// Logs a warning if the default key on disk no longer works.
+    ///
+    /// This performs blocking I/O.
     static func warnIfKeyIsUnused(in configuration: Configuration, logger: Logger) {
         let key = DefaultKey(.programs, stateFolder: configuration.node.state)
         if isUnused(key, by: configuration.clients) {
@@ -60,11 +63,11 @@ struct DefaultClients {
         }
     }
 
-    /// Tells the user how to get a first token.
+    /// Prints instructions for getting a token.
     func printGreeting() {
         guard let greeting else { return }
 
-        // Writing blocks if nothing is reading standard output.
+        // Use a separate thread, because the write can block if nothing is reading standard output.
         _ = startThread { try? Terminal.print(greeting) }
     }
 
@@ -73,7 +76,9 @@ struct DefaultClients {
         return !clients.flatMap(\.keys).contains { $0.digest.hex == hash }
     }
 
-    /// Names the key's file rather than the key, because standard output often ends up in a log.
+    /// Builds the startup banner.
+    ///
+    /// It shows the key's path rather than the key, because standard output often ends up in a log.
     private static func greeting(for configuration: Configuration, key: DefaultKey, consoleKey: DefaultKey) -> String {
         let url = configuration.node.localURL.text
         var target = "/token"

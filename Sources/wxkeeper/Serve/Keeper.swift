@@ -13,11 +13,11 @@ import Localization
 import Logging
 import ServiceLifecycle
 
-/// A whole node: the only place that wires the store, the loop around the core and the HTTP server together.
+/// Assembles a node from its stores, core loop and HTTP server.
 struct Keeper {
     private typealias GroupMember = ServiceGroupConfiguration.ServiceConfiguration
 
-    /// Extra time for a shutdown, on top of the configured waits.
+    /// Extra time allowed for shutdown, on top of the configured timeouts.
     private static let shutdownMargin = Duration.seconds(15)
 
     private let node: NodeService
@@ -32,7 +32,7 @@ struct Keeper {
 
     /// Opens the store, the registry and the reload socket, but does not start the node.
     ///
-    /// - Throws: A `StoreError` if the state folder cannot be used, and `RegistryFile.Unusable`.
+    /// - Throws: `StoreError` if the state directory is unusable, or `RegistryFile.Unusable` if the registry file is.
     init(
         _ loaded: Configuration,
         source: ConfigOption,
@@ -113,7 +113,7 @@ struct Keeper {
 
     /// Runs the node until SIGTERM or SIGINT, and returns when it has shut down.
     ///
-    /// - Throws: If the server cannot listen, after releasing the lease.
+    /// - Throws: If the server cannot listen. The lease is released first.
     func run(onListening: @escaping @Sendable () -> Void) async throws {
         let stopRequests = StopSignals.stopRequests(timeout: shutdownTimeout, logger: logger)
         let handover = Handover(stopRequests: stopRequests, node: node, drain: drain, logger: logger)
@@ -122,8 +122,8 @@ struct Keeper {
             reloader.startAcceptingRequests()
         }
 
-        // The group stops its services one by one, from the last to the first. So the node hands over while it still
-        // serves, and its loop runs until the last request has been answered and recorded.
+        // Services stop in reverse order. The node therefore hands over leadership while it is still serving, and its
+        // loop keeps running until the last request has been handled and recorded.
         var members = [essential(NodeRunner(node: node)), background(server.callLog)]
         members += backgroundServices.map(background)
         members += [essential(server.callbacks), essential(listener), essential(handover)]
@@ -166,7 +166,9 @@ struct Keeper {
         GroupMember(service: CancelledOnShutdown(service: service), serviceName: name(of: service))
     }
 
-    /// The group's default name for a service is its description, which has all its fields and might have a secret.
+    /// Returns the service's type name.
+    ///
+    /// By default the group uses the service's description, which includes every field and could leak a secret.
     private func name(of service: any Service) -> String {
         "\(type(of: service))"
     }

@@ -10,7 +10,7 @@ struct ReleaseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "release",
         abstract: Localized(
-            en: "Release the lease held by a node that has exited.",
+            en: "Release a stopped node's leader lease so that another node can take over immediately.",
             zh: "释放已退出节点的租约，让其他节点立即接管。"
         ).translated
     )
@@ -22,10 +22,10 @@ struct ReleaseCommand: AsyncParsableCommand {
     func run() async throws {
         let membership = try Configuration.membership(file: config.file, environment: ProcessEnvironment.variables)
 
-        // A single node has no lease that another node could be waiting for.
+        // A single node has no lease to release.
         guard let membership else { return }
 
-        // The secret is empty here, which is enough, because `release` encrypts and decrypts nothing.
+        // The secret is empty here. That is fine, because `release` doesn't encrypt or decrypt anything.
         let cluster = membership.cluster
         let silent = Logger(label: "wxkeeper") { _ in SwiftLogNoOpLogHandler() }
         let store = RedisStore(

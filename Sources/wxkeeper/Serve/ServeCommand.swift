@@ -14,7 +14,7 @@ import NIOCore
 struct ServeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "serve",
-        abstract: Localized(en: "Run one node in the foreground.", zh: "在前台运行一个节点。").translated,
+        abstract: Localized(en: "Run a node in the foreground.", zh: "在前台运行一个节点。").translated,
         discussion: Localized(
             en: """
                 SIGHUP reloads apps, clients and certificates. SIGTERM transfers leadership and shuts down gracefully. \
@@ -57,11 +57,11 @@ struct ServeCommand: AsyncParsableCommand {
         for ignored in [SIGPIPE, SIGUSR1, SIGUSR2] {
             signal(ignored, SIG_IGN)
         }
-        // Whatever the node creates is private, including its reload socket.
+        // Make every file the node creates private, including the reload socket.
         umask(0o077)
         NIOSingletons.groupLoopCountSuggestion = eventLoops
 
-        // This must run before the first secret is read, so there is no logger to report a failure to yet.
+        // Disable dumps before reading any secrets. There is no logger yet, so a failure is reported later.
         var failedToDisableDumps = false
         if !inspectable {
             failedToDisableDumps = !disableDumps()
@@ -83,14 +83,14 @@ struct ServeCommand: AsyncParsableCommand {
         } catch {
             let message = CommandError(describing: error)?.message ?? "\(error)"
             logger.critical("\(message)")
-            // The unit lists `Status.configuration` in `RestartPreventExitStatus=`. But an address may just not be up
-            // yet at boot, so we exit with a status that makes systemd retry.
+            // Exit with a generic failure so that systemd retries, because the address may not be up yet during boot.
+            // `Status.configuration` is listed in `RestartPreventExitStatus=`.
             throw ExitCode.failure
         }
     }
 
     private func serve(_ configuration: Configuration, logger: Logger) async throws {
-        // A node that cannot serve must not take the lease or replace a token first.
+        // Check the ports first, so that a node that cannot listen never takes the lease or rotates a token.
         if let failure = configuration.node.listen.bindFailure() { throw failure }
         if let failure = configuration.node.publicAddress?.bindFailure() { throw failure }
 
@@ -127,7 +127,9 @@ struct ServeCommand: AsyncParsableCommand {
         return budget
     }
 
-    /// Keeps secrets out of core dumps and backtraces, and returns false if the kernel refuses.
+    /// Disables core dumps and backtraces, which could expose secrets.
+    ///
+    /// - Returns: Whether the kernel accepted the change.
     private func disableDumps() -> Bool {
         // Swift's crash handler would log memory contents, and delay `wxkeeper release` by seconds.
         for crash in [SIGQUIT, SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV] {

@@ -6,7 +6,9 @@ import KeeperStore
 import Logging
 import Storage
 
-/// A node's storage, which is mostly Redis in a cluster, and only `node.state` on a single node.
+/// A node's storage backends.
+///
+/// A cluster keeps most of its data in Redis. A single node keeps everything in `node.state`.
 struct Stores {
     let tokens: any Store
     let traffic: any TrafficStore
@@ -16,11 +18,13 @@ struct Stores {
     /// The same store as `tokens`, or nil on a single node.
     let redis: RedisStore?
 
-    /// Has only the current secret.
+    /// A keyring that holds only the current secret.
     let keyring: Keyring
-    /// Also decrypts what this node has stored under its earlier secrets.
+    /// A keyring that can also decrypt events stored under previous secrets.
     let eventKeyring: Keyring
-    /// The secret that a cluster node had as a single node, which keeps the passes that it signed then valid.
+    /// The secret this node used before it joined a cluster.
+    ///
+    /// It is needed to verify passes signed back then.
     let formerSecret: Secret?
 
     /// Creates the stores without connecting to Redis.

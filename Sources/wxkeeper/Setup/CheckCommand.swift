@@ -10,8 +10,8 @@ struct CheckCommand: AsyncParsableCommand {
         abstract: Localized(en: "Validate a configuration and report all errors.", zh: "检查配置，一次列出所有错误。").translated,
         discussion: Localized(
             en: """
-                Exits with 78 if the configuration is invalid, 69 if Redis or WeChat is unreachable, or 1 if either \
-                rejects a request.
+                Exits with status 78 if the configuration is invalid, 69 if Redis or WeChat is unreachable, or 1 if \
+                either rejects a request.
                 """,
             zh: "退出码：78 配置有误，69 连不上 Redis 或微信，1 被 Redis 或微信拒绝。"
         ).translated
@@ -44,9 +44,10 @@ struct CheckCommand: AsyncParsableCommand {
         if let exitCode = ExitCode(mostSevereOf: failures) { throw exitCode }
     }
 
-    /// Root can read every file, so its check says nothing about the permissions of the packaged service.
+    /// Warns that running as root hides any file permission problems the service would have.
     private func warnIfRunAsRoot() {
-        // The systemd unit checks as root in order to read the credentials, after the node has read its files itself.
+        // Skip the warning under systemd. The unit needs root to read the credentials, and by then the node has already
+        // loaded the files as its own user.
         guard let file = config.file, ProcessEnvironment.value(of: "CREDENTIALS_DIRECTORY") == nil else { return }
 
         let folder = NodeFolder(path: URL(filePath: file).deletingLastPathComponent().path)

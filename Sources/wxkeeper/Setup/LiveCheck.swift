@@ -10,7 +10,7 @@ import Logging
 import Storage
 import WeChatAPI
 
-/// Tests what a node does at startup, without disturbing a running one.
+/// Checks that a node could start, without affecting one that is already running.
 struct LiveCheck {
     private static let maxApps = 100
     private static let nodeTimeout = Duration.seconds(5)
@@ -18,7 +18,7 @@ struct LiveCheck {
 
     let configuration: Configuration
 
-    /// Prints one line for each check, and returns the failures among them.
+    /// Runs all checks, prints one line for each, and returns the failures.
     func run() async -> [CommandError] {
         let node = configuration.node
         var failures: [CommandError] = []
@@ -38,7 +38,7 @@ struct LiveCheck {
         return await failures + checkApps()
     }
 
-    /// Prints the result of one check, and returns its failure.
+    /// Runs a check, prints its result, and returns the error if it failed.
     private func report(_ subject: String, _ check: () async throws -> Localized) async -> CommandError? {
         do {
             let success = try await check()
@@ -70,7 +70,7 @@ struct LiveCheck {
     private func warnIfAdvertisingNonLocalHost() {
         let host = configuration.node.advertise.address.host
 
-        // `checkPort` has already tried the host on which the node listens.
+        // `checkPort` has already tested the listen address.
         guard host != configuration.node.listen.host else { return }
 
         let isOwnAddress = HostPort(host: host, port: 0).bindFailure() == nil
@@ -94,7 +94,7 @@ struct LiveCheck {
         case .running:
             throw CommandError(.configuration, conflict)
         case .stopped:
-            // This may be intended, because stopping all nodes is how the secret is changed.
+            // This may be intentional, because changing the secret involves stopping all nodes.
             Terminal.warn(conflict.translated)
         case nil:
             break
@@ -102,7 +102,9 @@ struct LiveCheck {
         return CheckPhrase.redisWorks(address: redis.address, version: redis.version)
     }
 
-    /// A node works without its call log and its event queue, so a failure is only a warning.
+    /// Checks the call log and event queue.
+    ///
+    /// Failures are only warnings, because a node can run without either.
     private func checkFeatures(in cluster: ClusterSettings) async {
         let silentLogger = Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }
         let store = RedisStore(
@@ -133,7 +135,7 @@ struct LiveCheck {
         var failures: [CommandError] = []
         var uncheckedCount = configuration.apps.count
 
-        // Every further app on one of these servers would cost another timeout.
+        // Skip the remaining apps on an unreachable server, rather than waiting for each to time out.
         var unreachableServers: Set<WeChatRoute.Destination> = []
 
         for app in configuration.apps.prefix(Self.maxApps) {
@@ -156,7 +158,9 @@ struct LiveCheck {
         return failures
     }
 
-    /// Cannot report the address that WeChat sees on success, because WeChat reveals it only when it rejects it.
+    /// Verifies an app's secret with WeChat.
+    ///
+    /// The success message cannot include our public IP address, because WeChat only reports that in errors.
     private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
         case .rejected(let rejection):

@@ -7,7 +7,9 @@ import KeeperConfiguration
 /// Such work cannot be interrupted. When the caller stops waiting, the thread is abandoned and its result is dropped,
 /// so it blocks neither the cooperative pool nor the shutdown.
 enum BlockingWork {
-    /// Waits for the result of `work`, and throws only if the task is cancelled.
+    /// Runs `work` and waits for its result.
+    ///
+    /// - Throws: `CancellationError` if the task is cancelled.
     static func run<Value: Sendable>(_ work: @escaping @Sendable () -> Value) async throws -> Value {
         let (results, continuation) = AsyncStream.makeStream(of: Value.self)
         let job: @Sendable () -> Void = { continuation.yield(work()) }

@@ -14,7 +14,7 @@ struct ConfigOption: ParsableArguments {
     )
     var file: String?
 
-    /// Reads the file and the variables.
+    /// Loads the configuration from the file and the environment.
     func load() throws(ConfigurationError) -> Configuration {
         try Configuration(file: file, environment: ProcessEnvironment.variables)
     }

@@ -3,7 +3,9 @@ import FoundationEssentials
 
 /// One of the two keys that a single node generates when its configuration has no clients.
 struct DefaultKey {
-    /// The raw values are the names of the files.
+    /// Who uses the key.
+    ///
+    /// The raw value is the file name.
     enum Holder: String {
         case programs = "client.key"
         case admin = "admin.key"
@@ -17,7 +19,7 @@ struct DefaultKey {
 
     var exists: Bool { FileManager.default.fileExists(atPath: path) }
 
-    /// Nil if there is no key yet.
+    /// Loads the key, or returns nil if it has not been generated yet.
     func load() throws(CommandError) -> Secret? {
         guard exists else { return nil }
         return try Secret(file: path, source: path)

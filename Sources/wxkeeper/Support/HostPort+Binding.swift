@@ -4,9 +4,9 @@ import Glibc
 import NIOCore
 
 extension HostPort {
-    /// Returns why a server could not listen on this address, or nil if it could.
+    /// Tries to bind this address, and returns an error if that fails.
     ///
-    /// The test only binds and never listens, so no caller can connect meanwhile.
+    /// The socket never listens, so it cannot accept a connection by accident.
     func bindFailure() -> CommandError? {
         guard let code = bindErrno() else { return nil }
         let reason =
@@ -23,8 +23,8 @@ extension HostPort {
         let descriptor = socket(address.protocol.rawValue, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(descriptor) }
 
-        // The server sets this too, so that the closed connections of the previous process do not block the port.
-        // SAFETY: Both calls read as many bytes as their argument has, and keep no pointer.
+        // Set SO_REUSEADDR as the server does, so that connections in TIME_WAIT don't block the port.
+        // SAFETY: Both calls are given the correct size, and neither retains the pointer.
         var isOn: Int32 = 1
         unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size))
         return unsafe address.withSockAddr { pointer, size in

@@ -2,9 +2,9 @@ import Basics
 import KeeperConfiguration
 
 extension NodeSettings {
-    /// Where a program on this machine reaches the node.
+    /// The URL that local programs use to reach the node.
     var localURL: HTTPURL {
-        // The certificate names the advertised host, and probably no other.
+        // The certificate is probably valid only for the advertised host.
         if tls != nil { return advertise }
 
         let address = listen.isConcrete ? listen : HostPort(host: "127.0.0.1", port: listen.port)

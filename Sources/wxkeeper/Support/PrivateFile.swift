@@ -4,19 +4,19 @@ import Glibc
 
 /// Files that only their owner can read.
 enum PrivateFile {
-    /// Creates a file and its folder, and ends the text with a line break.
+    /// Writes `text` and a trailing newline to a new file, creating its directory if needed.
     ///
-    /// The write is atomic and never replaces another file. The text goes to a temporary file, which is then linked,
-    /// and linking fails if the path exists.
+    /// The write is atomic and never overwrites a file. We write a temporary file and then hard-link it into place,
+    /// which fails if the path already exists.
     static func create(at path: String, text: String) throws(CommandError) {
-        // If this fails, `open` says why.
+        // Ignore errors here, because `open` reports them below.
         try? FileManager.default.createDirectory(
             at: URL(filePath: path).deletingLastPathComponent(),
             withIntermediateDirectories: true,
             attributes: [.posixPermissions: 0o700]
         )
 
-        // SAFETY: The system calls here only read the paths, and keep no pointer to them.
+        // SAFETY: The system calls here only read the paths and do not retain them.
         let temporaryPath = "\(path).\(Crypto.randomBytes(4).hex)"
         let descriptor = unsafe open(temporaryPath, O_WRONLY | O_CREAT | O_EXCL, 0o600)
         guard descriptor >= 0 else { throw .cannotWrite(path) }
@@ -31,7 +31,7 @@ enum PrivateFile {
         if unsafe link(temporaryPath, path) == 0 { return }
         guard errno != EEXIST else { throw .cannotWrite(path) }
 
-        // Some shared volumes have no hard links.
+        // Some shared volumes don't support hard links, so fall back to renaming.
         guard unsafe rename(temporaryPath, path) == 0 else { throw .cannotWrite(path) }
     }
 }

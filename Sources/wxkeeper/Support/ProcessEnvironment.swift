@@ -4,7 +4,7 @@ import FoundationEssentials
 enum ProcessEnvironment {
     static let variables = ProcessInfo.processInfo.environment
 
-    /// An empty variable counts as unset.
+    /// Returns a variable's value, or nil if it is unset or empty.
     static func value(of name: String) -> String? {
         guard let value = variables[name], !value.isEmpty else { return nil }
         return value

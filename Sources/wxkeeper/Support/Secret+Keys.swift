@@ -8,9 +8,9 @@ extension Secret {
         GeneratedKey.make()
     }
 
-    /// Reads one word from a file, or from standard input for `-`.
+    /// Reads a secret from a file, or from standard input if `path` is `-`.
     ///
-    /// Errors name `source` and not the path, which may be the secret itself, given by mistake.
+    /// Errors mention `source` instead of the path, in case the user passed the secret itself by mistake.
     init(file path: String, source: String) throws(CommandError) {
         let text: String
         if path == "-" {
@@ -36,7 +36,7 @@ extension Secret {
     /// The hash in hexadecimal, as it appears in the configuration.
     var sha256: String { Crypto.sha256(reveal().utf8).hex }
 
-    /// An item of `clients:` for this key.
+    /// Returns a YAML entry for this key, to go under `clients:`.
     func clientEntry(id: String, permissions: String = "read, refresh, login") -> String {
         """
           - id: \(id)

@@ -7,9 +7,9 @@ import Localization
 import Storage
 import WeChatAPI
 
-/// Ends a command with a message on standard error.
+/// An error that is printed to standard error before the command exits.
 struct CommandError: Error {
-    /// Exit codes, after sysexits.h.
+    /// Exit codes, based on sysexits.h.
     enum Status: Int32 {
         case failed = 1
         case usage = 64
@@ -18,7 +18,7 @@ struct CommandError: Error {
     }
 
     let status: Status
-    /// In the user's language.
+    /// The localized message.
     let message: String
 
     init(_ status: Status, _ phrase: Localized) {
@@ -30,9 +30,9 @@ struct CommandError: Error {
         self.message = message
     }
 
-    /// Describes the system call that has just failed.
+    /// Creates an error for a failed write, using `errno` by default.
     static func cannotWrite(_ path: String, code: Int32 = errno) -> CommandError {
-        // SAFETY: `strerror` returns a terminated string, which is copied at once.
+        // SAFETY: `strerror` returns a null-terminated string. We copy it immediately.
         let reason = unsafe String(cString: strerror(code))
         return CommandError(.failed, CommandPhrase.cannotWrite(path, reason: reason))
     }
@@ -76,7 +76,9 @@ extension CommandError {
 }
 
 extension ExitCode {
-    /// Takes the highest exit code among errors that were already printed, or returns nil if there are none.
+    /// Picks the highest exit code in `errors`, or returns nil if the array is empty.
+    ///
+    /// The caller is responsible for printing the errors.
     init?(mostSevereOf errors: [CommandError]) {
         guard let highest = errors.map(\.status.rawValue).max() else { return nil }
         self.init(highest)

@@ -2,7 +2,7 @@ import ArgumentParser
 import Localization
 
 extension Language {
-    /// The language of the user who runs the command.
+    /// The current user's language.
     static let user = Language(environment: ProcessEnvironment.variables)
 }
 

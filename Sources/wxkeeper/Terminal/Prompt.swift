@@ -17,8 +17,9 @@ struct Prompt {
     var defaultAnswer: String?
     var isHidden = false
 
-    /// Returns the first answer that `parse` accepts, prompting again after invalid input but throwing for a bad
-    /// option.
+    /// Parses `given`, or prompts until the user enters a valid answer.
+    ///
+    /// - Throws: If `given` is invalid, or if an answer is required and there is no terminal.
     func answer<Value>(given: String?, parse: (String) -> Value?) throws -> Value {
         if given == nil, isatty(STDIN_FILENO) == 1 {
             return try askUntilValid(parse)
@@ -50,7 +51,7 @@ struct Prompt {
         }
     }
 
-    /// Nil at the end of the input.
+    /// Reads a line, or returns nil at end of input.
     private func readAnswer() -> String? {
         var label = message.translated
         if let defaultAnswer, !defaultAnswer.isEmpty {
@@ -59,7 +60,7 @@ struct Prompt {
         label += ": "
 
         if isHidden {
-            // SAFETY: `getpass` returns a terminated string in a buffer of its own, which is copied at once.
+            // SAFETY: `getpass` returns a null-terminated string in a static buffer. We copy it immediately.
             guard let typed = unsafe getpass(label) else { return nil }
             return unsafe String(cString: typed)
         }
@@ -69,7 +70,7 @@ struct Prompt {
 }
 
 extension Prompt {
-    /// Reads an AppSecret from a file, from standard input for `-`, or from a prompt if no file is given.
+    /// Reads an AppSecret from `file` (`-` for standard input), or prompts for it if `file` is nil.
     static func appSecret(from file: String?) throws -> String {
         let given = try file.map { try Secret(file: $0, source: "--secret-file") }
         let prompt = Prompt(

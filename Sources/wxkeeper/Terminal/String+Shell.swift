@@ -2,7 +2,7 @@ import Basics
 import KeeperConfiguration
 
 extension String {
-    /// The text as one word of a shell command.
+    /// The string, quoted if necessary for use as a shell argument.
     var shellQuoted: String {
         let isPlainWord = isName(punctuation: "._-/:", limit: .max)
         if isPlainWord { return self }

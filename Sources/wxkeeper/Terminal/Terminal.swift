@@ -1,7 +1,7 @@
 import Basics
 import Glibc
 
-/// Unbuffered output that never contains terminal escape sequences from the text that it prints.
+/// Unbuffered terminal output that filters out control characters.
 enum Terminal {
     /// Writes a line to standard output.
     ///
@@ -24,7 +24,7 @@ enum Terminal {
         error(CommandPhrase.warningLabel.translated + text)
     }
 
-    /// Does nothing unless standard output is a terminal.
+    /// Clears the screen if standard output is a terminal.
     static func clearScreen() {
         guard isatty(STDOUT_FILENO) == 1 else { return }
         write("\u{1B}[H\u{1B}[J", to: STDOUT_FILENO)
@@ -37,12 +37,12 @@ enum Terminal {
     static func write(_ text: String, to descriptor: Int32) -> Bool {
         var unwritten = Array(text.utf8)
         while !unwritten.isEmpty {
-            // SAFETY: `write` reads at most `count` bytes, and keeps no pointer.
+            // SAFETY: `write` reads at most `count` bytes and does not retain the pointer.
             let written = unsafe Glibc.write(descriptor, unwritten, unwritten.count)
             if written > 0 {
                 unwritten.removeFirst(written)
             } else if written == 0 || errno == EINTR || errno == EAGAIN {
-                // Another program may have made a shared descriptor non-blocking, so we wait for room ourselves.
+                // Another program may have made a shared descriptor non-blocking, so wait and retry.
                 usleep(1000)
             } else {
                 return false

@@ -1,9 +1,11 @@
 import Basics
 import Localization
 
-/// Aligns rows for a terminal, all of which must have the same number of cells.
+/// A plain-text table with aligned columns.
+///
+/// Every row must have the same number of cells.
 struct TextTable {
-    /// The scripts of East Asia begin here, and a terminal gives each of their characters two columns.
+    /// The start of the East Asian Unicode blocks, where characters are two columns wide.
     private static let firstWideScalar: UInt32 = 0x2E80
     private static let gap = 2
 

@@ -119,13 +119,15 @@ import WeChatSimulator
         }
     }
 
-    /// Joins node `b` to node `a`, which has a handwritten configuration and unused keys in its folder.
+    /// Sets up node `b` by joining node `a`.
+    ///
+    /// Node `a` has a handwritten configuration, and its directory contains unused key files.
     private func withFirstNode(_ body: (Machine) async throws -> Void) async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)
             let yaml = """
                 cluster: { name: prod, redis: '\(redis.url)', secret: { file: ./cluster-secret } }
-                node: { id: a, listen: 10.0.0.11:2130, advertise: 'http://10.0.0.11', public: 10.0.0.11:8080, drain: 7s }
+                node: {id: a, listen: 10.0.0.11:2130, advertise: 'http://10.0.0.11', public: 10.0.0.11:8080, drain: 7s}
                 apps: [{ appid: \(appid), name: '商城: "${HOME}"', secret: { file: secrets/shop }, tickets: [] }]
                 clients: [{ id: ops, key: { file: '${HOME}/b/ops.key' }, apps: all, can: [read, observe] }]
                 """

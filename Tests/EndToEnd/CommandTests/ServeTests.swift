@@ -142,7 +142,9 @@ import WeChatSimulator
         }
     }
 
-    /// The guide reuses the node's secret for the cluster; otherwise only this node can verify old passes.
+    /// The guide recommends reusing the node's secret for the cluster.
+    ///
+    /// With a new secret, only the original node can verify old passes.
     @Test(arguments: ["mv state/secret cluster-secret", "openssl rand -hex 32 > cluster-secret"])
     func aPassStillWorksAfterAddingACluster(secretCommand: String) async throws {
         try await Machine.with { machine in

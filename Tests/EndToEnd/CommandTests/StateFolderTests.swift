@@ -1,12 +1,12 @@
 import TestSupport
 import Testing
 
-/// The state folder of a node in a cluster.
+/// Tests how a cluster node uses its state directory.
 @Suite(.serialized) struct StateFolderTests {
     private let serve = "wxkeeper serve --config a.yaml"
     private let adminSection = "clients: [{ id: ops, key: { value: \(clientKey) }, can: [admin] }]\n"
 
-    @Test func `a second node on the same folder is rejected`() async throws {
+    @Test func `a second node cannot use the same state directory`() async throws {
         try await withClusterNode { machine, _ in
             try await machine.serve()
 

@@ -9,7 +9,7 @@ struct AddressTests {
     }
 
     @Test(arguments: ["db", "cafe", "10"])
-    func `a word of hexadecimal digits is not an address`(text: String) {
+    func `a host name made of hex digits is not parsed as an address`(text: String) {
         #expect(IPAddress(text) == nil)
     }
 
@@ -40,7 +40,7 @@ struct AddressTests {
         #expect("\(url)" == "https://[::1]/a/b%3F")
     }
 
-    @Test func `a name that begins like a loopback address is not one`() throws {
+    @Test func `a host name that starts with a loopback address is not loopback`() throws {
         let url = try HTTPURL("http://127.0.0.1.example")
         #expect(!url.address.isLoopback)
     }

@@ -52,7 +52,7 @@ struct CryptoTests {
     }
 
     @Test(arguments: ["", "a token"])
-    func `encrypting twice gives different bytes`(text: String) {
+    func `encrypting twice produces different ciphertexts`(text: String) {
         let key = Crypto.randomBytes(32)
         #expect(Crypto.encrypt(text.utf8, key: key, context: "a") != Crypto.encrypt(text.utf8, key: key, context: "a"))
     }

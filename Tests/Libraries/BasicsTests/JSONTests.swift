@@ -21,7 +21,7 @@ struct JSONTests {
         #expect(throws: DecodingError.self) { try JSON.decode([Int].self, from: brackets) }
     }
 
-    @Test func `text is quoted as the encoder would quote it`() {
+    @Test func `string quoting matches the encoder`() {
         let asciiCharacters = (UInt8(0)...127).map { String(utf8: [$0]) }
         for text in asciiCharacters + ["", "a/b", "中文", "\u{2028}"] {
             #expect(JSON.quoted(text) == String(utf8: JSON.encode(text)))

@@ -2,7 +2,7 @@ import Basics
 import Testing
 
 struct TextTests {
-    @Test func `a form keeps order, duplicates and malformed escapes`() {
+    @Test func `form parsing preserves order, duplicates and malformed escapes`() {
         let fields = Form.fields(ArraySlice("a=1+%32&&%61=%4&b".utf8))
         #expect(fields.map(\.name) == ["a", "a", "b"])
         #expect(fields.map(\.value) == ["1 2", "%4", ""])

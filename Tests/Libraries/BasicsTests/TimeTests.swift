@@ -6,7 +6,7 @@ struct TimeTests {
     private let date = Date(timeIntervalSince1970: 1_700_000_000.25)
 
     @Test(arguments: ["0s", "375ms", "1.5s", "90s", "5m", "2h"])
-    func `a duration round-trips through its text`(text: String) {
+    func `a duration round-trips through its string form`(text: String) {
         #expect(Duration(text: text)?.text == text)
     }
 
@@ -15,7 +15,7 @@ struct TimeTests {
         #expect(Duration(text: text) == nil)
     }
 
-    @Test func `a time prints with its date and zone`() {
+    @Test func `a formatted timestamp includes the date and time zone`() {
         #expect(date.rfc3339(utcOffset: 28_800) == "2023-11-15T06:13:20.250+08:00")
         #expect(date.httpDate == "Tue, 14 Nov 2023 22:13:20 GMT")
     }

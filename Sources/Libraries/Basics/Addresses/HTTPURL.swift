@@ -1,8 +1,10 @@
-/// An `http` or `https` URL, validated so strictly that libcurl cannot parse it differently.
+/// An `http` or `https` URL.
 ///
-/// The query may contain secrets, so the URL prints without it. Use `text` for the whole URL.
+/// Validation is strict, to ensure that libcurl parses the URL the same way we do.
+///
+/// `description` omits the query, because it may contain secrets. Use `text` for the full URL.
 package struct HTTPURL: Hashable, Sendable, CustomStringConvertible, CustomReflectable {
-    /// Says what is wrong with a URL, without quoting any part of it.
+    /// A validation error that never includes any part of the URL.
     package struct Invalid: Error, CustomStringConvertible {
         package let description: String
     }
@@ -36,7 +38,7 @@ package struct HTTPURL: Hashable, Sendable, CustomStringConvertible, CustomRefle
         self.query = parts.query
     }
 
-    /// Adds to the path and to the query, and percent-encodes what it adds.
+    /// Returns a URL with the given path and query items percent-encoded and appended.
     package func appending(path: String = "", query: [(name: String, value: String)] = []) -> HTTPURL {
         var url = self
 
@@ -58,7 +60,7 @@ package struct HTTPURL: Hashable, Sendable, CustomStringConvertible, CustomRefle
         return description + "?" + query
     }
 
-    /// The URL without its query, and without its port if that is the default.
+    /// The URL, omitting the query and any default port.
     package var description: String {
         let scheme = isTLS ? "https://" : "http://"
         let hasDefaultPort = address.port == Self.defaultPort(isTLS: isTLS)

@@ -9,7 +9,7 @@ import Synchronization
 /// name server replies.
 package final class HostNames: Sendable {
     package enum Failure: Error {
-        /// A name server said that the host has no address.
+        /// DNS reported that the host has no address.
         case unknown
         /// No name server has replied to this lookup or to an earlier one.
         case noResponse
@@ -40,7 +40,9 @@ package final class HostNames: Sendable {
     /// Uses the system's resolver, including `/etc/hosts`.
     package static let shared = HostNames()
 
-    /// A Redis Sentinel can name any number of hosts, so the cached answers are dropped when there are this many.
+    /// The size at which the cache is cleared.
+    ///
+    /// A limit is needed because Redis Sentinel can report any number of hosts.
     private static let maxEntries = 100
     /// A lookup that takes longer than this is considered stuck, and the next caller starts a new one.
     private static let maxLookupTime = Duration.seconds(60)
@@ -60,9 +62,9 @@ package final class HostNames: Sendable {
         self.resolve = resolve
     }
 
-    /// Returns the addresses of a host, in the order in which to try them.
+    /// Returns a host's addresses in order of preference.
     ///
-    /// After `timeout`, or when the task is cancelled, it stops waiting and returns the last answer.
+    /// On timeout or cancellation, this falls back to the last cached answer.
     package func addresses(of host: String, within timeout: Duration) async throws(Failure) -> [String] {
         let (signal, waiter) = AsyncStream.makeStream(of: Never.self)
         let needsLookup = register(waiter, for: host)
@@ -123,7 +125,7 @@ package final class HostNames: Sendable {
 // MARK: The system's resolver
 
 extension HostNames {
-    /// The value of `EAI_NODATA`, which glibc hides from Swift: the name exists, but has no address.
+    /// The value of `EAI_NODATA`, which Swift does not import: the name exists, but has no address.
     private static let noDataStatus: Int32 = -5
 
     private static func resolveWithSystem(_ host: String) -> Answer {

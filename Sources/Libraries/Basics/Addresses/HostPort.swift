@@ -19,7 +19,7 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
         var hostText = String(text)
         var port = defaultPort
 
-        // The colons of a bracketed IPv6 address do not begin a port.
+        // Colons inside a bracketed IPv6 address are not port separators.
         if text.last != "]", let colon = text.lastIndex(of: ":") {
             let digits = text[colon...].dropFirst()
             guard digits.utf8.allSatisfy(\.isDigit) else { return nil }
@@ -59,13 +59,13 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
 
     /// Whether the host is this machine or a private address.
     ///
-    /// Any other name could resolve to any address, so it does not count as private.
+    /// Host names other than `localhost` don't count as private, because they could resolve to anything.
     package var isPrivate: Bool {
         guard let address = IPAddress(host) else { return isLoopback }
         return Network.allPrivate.contains { $0.contains(address) }
     }
 
-    /// Whether the host names one machine, unlike `0.0.0.0`, its short form `0`, and `::`.
+    /// Whether the host is a specific machine rather than a wildcard (`0.0.0.0`, `0` or `::`).
     package var isConcrete: Bool {
         guard let address = IPAddress(host) else { return host != "0" }
         return !address.isUnspecified

@@ -10,7 +10,7 @@ package struct IPAddress: Hashable, Sendable {
     /// The address `::`, which stands for an unknown peer.
     package static let unspecified = IPAddress(bits: 0)
 
-    /// The address as an IPv6 number.
+    /// The address as a 128-bit integer.
     ///
     /// An IPv4 address is kept in its mapped form.
     let bits: UInt128
@@ -30,7 +30,7 @@ extension IPAddress {
     /// Parses an address without brackets, zone or port.
     package init?(_ text: some StringProtocol) {
         let text = String(text)
-        // The C library would stop reading at a zero byte, and accept whatever follows it.
+        // `inet_pton` would stop at a null byte and ignore the rest.
         guard !text.utf8.contains(0) else { return nil }
 
         // SAFETY: `inet_pton` writes 4 bytes for AF_INET and 16 for AF_INET6, which are the sizes of these numbers.
@@ -51,7 +51,7 @@ extension IPAddress: CustomStringConvertible {
         let capacity = socklen_t(INET6_ADDRSTRLEN)
         var text = [UInt8](repeating: 0, count: Int(capacity))
 
-        // SAFETY: Each number has the size that its family implies, and `text` has room for `capacity` bytes.
+        // SAFETY: Each integer is the right size for its address family, and `text` holds `capacity` bytes.
         if isIPv4 {
             var address = ipv4Bits.bigEndian
             unsafe inet_ntop(AF_INET, &address, &text, capacity)

@@ -7,14 +7,14 @@ package struct Network: Hashable, Sendable, CustomStringConvertible {
         .compactMap { Network($0) }
 
     private let firstAddress: IPAddress
-    /// How many bits follow the prefix.
+    /// The number of bits after the prefix.
     ///
-    /// Unlike the length of the prefix, it is the same in IPv4 and IPv6 notation.
+    /// Unlike the prefix length, this is the same in IPv4 and IPv6 notation.
     private let hostBitCount: Int
 
     /// Parses CIDR notation or a single address.
     ///
-    /// This also returns nil if bits are set after the prefix, as in `10.1.2.3/16`, which is probably a mistake.
+    /// Returns nil if any host bits are set, as in `10.1.2.3/16`, since that is probably a mistake.
     package init?(_ text: String) {
         let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
         guard let address = IPAddress(parts[0]) else { return nil }

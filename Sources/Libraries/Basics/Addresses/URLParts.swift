@@ -5,7 +5,7 @@ package struct URLParts: Sendable {
     /// The scheme, in lower case.
     package var scheme: String
     package var userInfo: String?
-    /// The host with its port.
+    /// The host and port.
     ///
     /// A Redis URL may list several.
     package var hosts: String

@@ -37,7 +37,7 @@ extension JSON {
             }
         }
 
-        /// Whether the object has this member, with any value but null.
+        /// Whether the object has a non-null member with this name.
         package func has(_ name: String) -> Bool { member(named: name) != nil }
 
         /// Returns the member if it is a string.

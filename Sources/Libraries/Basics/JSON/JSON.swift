@@ -1,8 +1,8 @@
 import FoundationEssentials
 
-/// Reads and writes JSON as UTF-8 bytes, in such a way that no input can crash or stall the process.
+/// Encodes and decodes UTF-8 JSON, guarding against input that could crash or stall the process.
 package enum JSON {
-    /// The longest key in bytes.
+    /// The maximum key length, in bytes.
     ///
     /// Foundation hashes keys as characters, which takes quadratic time on a run of combining marks.
     private static let maxKeyLength = 256
@@ -48,9 +48,9 @@ package enum JSON {
         return Array(data)
     }
 
-    /// Returns the text as a JSON string, with its quotation marks.
+    /// Returns the text as a quoted JSON string.
     package static func quoted(_ text: String) -> String {
-        // Fast path: almost all text needs no escaping, and so no encoder.
+        // Fast path: most strings need no escaping, so skip the encoder.
         needsEscapes(text) ? String(utf8: encode(text)) : "\"" + text + "\""
     }
 

@@ -1,4 +1,6 @@
-/// Durations in fixed buckets, so that the histograms of several nodes can be added up.
+/// A histogram of durations.
+///
+/// The buckets are fixed, so histograms from different nodes can be aggregated.
 package struct Histogram: Sendable {
     /// The upper bound of each bucket, in seconds.
     package static let upperBounds = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20]
@@ -10,7 +12,7 @@ package struct Histogram: Sendable {
 
     package init() {}
 
-    /// Counts one duration.
+    /// Records a duration.
     package mutating func record(_ duration: Duration) {
         for (index, bound) in Self.upperBounds.enumerated() where duration.inSeconds <= bound {
             cumulativeCounts[index] += 1

@@ -2,7 +2,7 @@
 package enum Form {
     /// Decodes the first `limit` fields in linear time, keeping their order and any duplicates.
     ///
-    /// If `plusIsSpace` is false, a `+` in a value is kept, for callers that send Base64 without percent-encoding it.
+    /// Set `plusIsSpace` to false to preserve `+` in values. Some callers send Base64 without percent-encoding it.
     package static func fields(
         _ bytes: ArraySlice<UInt8>,
         limit: Int = 64,

@@ -15,7 +15,7 @@ extension Sequence<UInt8> {
         return String(utf8: text)
     }
 
-    /// The bytes in Base64 for URLs, with `-` and `_` and without padding (RFC 4648, 5).
+    /// The bytes encoded as unpadded Base64URL (RFC 4648, section 5).
     package var base64URL: String {
         let characters = Data(self).base64EncodedString().compactMap { character -> Character? in
             switch character {

@@ -4,12 +4,12 @@
 // They are inlinable because a generic function that is not specialised for its caller is many times slower.
 
 extension String {
-    /// Reads UTF-8, replacing invalid bytes with U+FFFD.
+    /// Decodes UTF-8, replacing invalid bytes with U+FFFD.
     @inlinable package init(utf8 bytes: some Collection<UInt8>) {
         self.init(decoding: bytes, as: UTF8.self)
     }
 
-    /// Whether every byte is ASCII, which makes it safe to compare and hash the text as a `String`.
+    /// Whether the string is pure ASCII, and therefore safe to compare and hash.
     package var isASCII: Bool { utf8Span.isKnownASCII || utf8.allSatisfy { $0 < 0x80 } }
 }
 

@@ -1,21 +1,21 @@
 private let uppercaseHexDigits = Array("0123456789ABCDEF".utf8)
 
 extension StringProtocol {
-    /// Returns the text with `%XX` for every byte that is neither unreserved nor in `kept`.
+    /// Percent-encodes everything except unreserved characters and the characters in `kept`.
     package func percentEncoded(keeping kept: String = "") -> String {
         String(percentEncoding: Array(utf8)) { $0.isUnreserved || kept.utf8.contains($0) }
     }
 
     /// The text with its `%XX` escapes decoded.
     ///
-    /// A `+` and a malformed escape are left unchanged.
+    /// Plus signs and malformed escapes are left unchanged.
     package var percentDecoded: String {
         String(percentEncoded: Array(utf8)[...], plusIsSpace: false)
     }
 }
 
 extension Sequence<UInt8> {
-    /// The bytes as text, with `%XX` for every one that is not ASCII.
+    /// The bytes as a string, with non-ASCII bytes percent-encoded.
     package var percentEncodingNonASCII: String {
         String(percentEncoding: Array(self)) { $0 < 0x80 }
     }

@@ -14,7 +14,7 @@ extension StringProtocol {
 
     /// Replaces each secret with `<redacted>`.
     ///
-    /// A message may quote only part of a secret, so any six consecutive bytes of one are replaced too.
+    /// A message may include only part of a secret, so any match of six or more bytes is redacted too.
     package func redacting(_ secrets: [String]) -> String {
         let text = Array(utf8)
         var hiddenIndices = Set<Int>()
@@ -38,7 +38,7 @@ extension StringProtocol {
 extension String {
     /// Replaces control and bidirectional formatting characters with spaces.
     ///
-    /// They could be used to forge a line in a log, a terminal or a chat.
+    /// These characters could be used to forge lines in logs, terminals or chat messages.
     package func withoutControls(except kept: Unicode.Scalar? = nil) -> String {
         let scalars = unicodeScalars.map { scalar -> Unicode.Scalar in
             let isReplaced = scalar.controlsLayout && scalar != kept

@@ -1,6 +1,6 @@
 /// Suggests the intended word for a misspelt one.
 package enum Suggestion {
-    /// The comparison takes quadratic time, so a word with more bytes than this gets no suggestion.
+    /// Longer words get no suggestion, because the comparison takes quadratic time.
     private static let maxWordLength = 40
 
     /// Returns the known word that is closest to `word`, ignoring case and the difference between `_` and `-`.
@@ -29,7 +29,7 @@ package enum Suggestion {
         word.lowercased().utf8.map { $0 == UInt8(ascii: "_") ? UInt8(ascii: "-") : $0 }
     }
 
-    /// Counts insertions, deletions, substitutions and swaps of neighbours (the optimal string alignment distance).
+    /// Counts insertions, deletions, substitutions and adjacent transpositions (optimal string alignment distance).
     private static func editDistance(from source: [UInt8], to target: [UInt8]) -> Int {
         // `distances[i][j]` is the distance from the first `i` bytes of the source to the first `j` of the target.
         var distances = [Array(0...target.count)]

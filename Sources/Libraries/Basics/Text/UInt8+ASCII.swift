@@ -30,7 +30,7 @@ extension UInt8 {
         return isUppercase ? self - UInt8(ascii: "A") + UInt8(ascii: "a") : self
     }
 
-    /// Reads a byte from its two hexadecimal digits, in either case.
+    /// Parses two hexadecimal digits, ignoring case.
     init?(hexDigits high: UInt8, _ low: UInt8) {
         guard let highValue = high.hexDigitValue, let lowValue = low.hexDigitValue else { return nil }
         self = highValue << 4 | lowValue

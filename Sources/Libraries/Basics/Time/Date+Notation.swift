@@ -2,9 +2,9 @@ package import FoundationEssentials
 import Glibc
 
 extension Date {
-    /// Reads a time such as `2026-01-31T08:00:00+08:00` or `2026-01-31T00:00:00.25Z`.
+    /// Parses a timestamp such as `2026-01-31T08:00:00+08:00` or `2026-01-31T00:00:00.25Z`.
     ///
-    /// It returns nil without a zone, and for a day that does not exist.
+    /// Returns nil if the time zone is missing or the date is invalid.
     package init?(rfc3339 text: String) {
         let pattern =
             #/
@@ -14,7 +14,7 @@ extension Date {
             /#
         guard let match = text.wholeMatch(of: pattern.asciiOnlyDigits()) else { return nil }
 
-        // Foundation turns February 30 into a day in March, so check that the date prints as it was written.
+        // Foundation rolls February 30 over into March, so check that the date round-trips.
         guard let timeInUTC = try? Date("\(match.time)Z", strategy: .iso8601) else { return nil }
         guard timeInUTC.rfc3339().hasPrefix(match.time) else { return nil }
 
@@ -23,14 +23,16 @@ extension Date {
         self = timeInUTC.addingTimeInterval(Self.number(match.fraction) - utcOffset)
     }
 
-    /// Returns a time such as `2026-01-31T08:00:00.250+08:00`, given `utcOffset` in seconds east of UTC.
+    /// Returns a timestamp such as `2026-01-31T08:00:00.250+08:00`.
+    ///
+    /// `utcOffset` is in seconds east of UTC.
     package func rfc3339(utcOffset: Int = 0, withMilliseconds: Bool = true) -> String {
         let style = ISO8601FormatStyle(
             timeZoneSeparator: .colon,
             includingFractionalSeconds: withMilliseconds,
             timeZone: TimeZone(secondsFromGMT: utcOffset) ?? .gmt
         )
-        // Foundation truncates, so aim at the middle of the millisecond.
+        // Foundation truncates, so add half a millisecond to absorb floating-point error.
         return style.format(Date(unixMilliseconds: unixMilliseconds) + 0.0005)
     }
 
@@ -47,10 +49,10 @@ extension Date {
         return String(utf8: bytes[..<count])
     }
 
-    /// The date to the second in this machine's time zone, as commands print it.
+    /// The timestamp in the local time zone, without fractional seconds.
     package var localRFC3339: String { rfc3339(utcOffset: localUTCOffset, withMilliseconds: false) }
 
-    /// How many seconds this machine's time zone is east of UTC at this date.
+    /// The local time zone's offset from UTC on this date, in seconds.
     package var localUTCOffset: Int {
         var seconds = unixSeconds
         // SAFETY: `localtime_r` only fills in `parts`, and we do not follow the pointer to the zone's name in it.
@@ -59,7 +61,7 @@ extension Date {
         return unsafe parts.tm_gmtoff
     }
 
-    /// Returns the value of an optional part of the pattern, which is zero if the part is missing.
+    /// Parses an optional capture group, defaulting to zero.
     private static func number(_ digits: Substring?) -> Double {
         digits.flatMap { Double($0) } ?? 0
     }

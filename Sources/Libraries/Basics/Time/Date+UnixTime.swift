@@ -1,8 +1,8 @@
 package import FoundationEssentials
 
-/// Conversions between `Date`, our wall clock type, and the Unix seconds or milliseconds that stores and protocols use.
+/// Conversions between `Date` and Unix timestamps.
 ///
-/// A time may be untrusted, so these clamp it to the years 1970 to 9999, where arithmetic on it cannot overflow.
+/// Timestamps may come from untrusted sources, so they are clamped to the years 1970 to 9999 to prevent overflow.
 extension Date {
     private static let maxUnixMilliseconds = 253_402_200_000_000
 

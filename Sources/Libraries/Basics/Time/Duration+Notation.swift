@@ -15,9 +15,9 @@ extension Duration {
         }
     }
 
-    /// Reads a number with a unit, such as `200ms`, `1.5s`, `5m` or `2h`.
+    /// Parses a number with a unit, such as `200ms`, `1.5s`, `5m` or `2h`.
     ///
-    /// It returns nil for more than 366 days, and for a fraction of a millisecond.
+    /// Returns nil if the duration exceeds 366 days or is not a whole number of milliseconds.
     package init?(text: String) {
         let digits = text.prefix { "0123456789.".contains($0) }
         guard let number = Double(digits) else { return nil }
@@ -32,7 +32,7 @@ extension Duration {
         self = .milliseconds(Int64(milliseconds.rounded()))
     }
 
-    /// The duration to the millisecond, as `init(text:)` reads it: `375ms`, `1.5s`, `5m`, `2h`.
+    /// The duration in the format accepted by `init(text:)`, such as `375ms`, `1.5s` or `2h`.
     package var text: String {
         guard milliseconds != 0 else { return "0s" }
 

@@ -17,7 +17,7 @@ extension Duration {
     /// The duration, or zero if it is negative.
     package var atLeastZero: Duration { attoseconds < 0 ? .zero : self }
 
-    /// Whether the duration exceeds `limit` in either direction.
+    /// Whether the duration's absolute value exceeds `limit`.
     package func isAbove(_ limit: Duration) -> Bool { abs(attoseconds) > limit.attoseconds }
 
     /// Returns `factor` times the duration, to the microsecond.

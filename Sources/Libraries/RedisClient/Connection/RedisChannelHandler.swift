@@ -2,7 +2,7 @@ import Basics
 import Certificates
 import NIOCore
 
-/// The last handler in a connection's pipeline, which queues the requests that are waiting for replies.
+/// A channel handler that matches replies to pending requests.
 ///
 /// Redis replies in order, and a reply does not identify its command. So a request stays in the queue until its reply
 /// arrives, even if its caller has timed out, and an overdue reply closes the connection.
@@ -29,7 +29,7 @@ final class RedisChannelHandler: ChannelInboundHandler {
     private static let maxRequests = 4096
     /// The minimum time that the server gets to reply, however close the deadline is.
     ///
-    /// A command may have spent most of its time waiting for this connection, which is no reason to close it.
+    /// A command may have used up most of its timeout waiting to connect. That should not close the connection.
     private static let minReplyTime = Duration.milliseconds(500)
 
     /// Called for each published message.
@@ -44,7 +44,9 @@ final class RedisChannelHandler: ChannelInboundHandler {
     /// Nil once the connection is closed.
     private var context: ChannelHandlerContext?
 
-    /// Writes one or more commands, or throws without having written any.
+    /// Writes one or more commands.
+    ///
+    /// If this throws, nothing was written.
     ///
     /// - Returns: A future that never fails, and may complete after the deadline.
     func send(

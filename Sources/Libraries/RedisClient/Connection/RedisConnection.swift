@@ -2,15 +2,16 @@ import Basics
 import NIOCore
 import Threads
 
-/// One connection to one server.
+/// A connection to a single Redis server.
 ///
 /// It never reconnects and never retries a command, so each command runs at most once.
 @RedisActor package final class RedisConnection {
-    /// The timeout of each step of connecting, and of commands that are given no deadline.
+    /// The timeout for each connection step, and the default timeout for commands.
     package nonisolated static let timeout = Duration.seconds(1)
 
-    /// The minimum time before a connection is replaced after an error, so that a persistent error does not open a new
-    /// connection for every command.
+    /// The minimum age at which a connection is replaced after an error.
+    ///
+    /// This stops a persistent error from causing a reconnect on every command.
     private static let minLifetime = Duration.milliseconds(250)
     private static let probePeriod = Duration.seconds(2)
 
@@ -49,7 +50,9 @@ import Threads
         return !isRetired && handler.value.closeReason == nil
     }
 
-    /// Sends one command, and throws an error reply as `errorReply`.
+    /// Sends a command and returns its reply.
+    ///
+    /// An error reply is thrown as `errorReply`.
     @discardableResult
     package func send(
         _ command: RedisCommand,
@@ -83,8 +86,8 @@ import Threads
 
     /// Subscribes to a channel or, if already subscribed, checks that the connection still works.
     ///
-    /// `onMessage` is called for each message, without its content. It is also called when the subscription begins,
-    /// because messages may have been missed until then.
+    /// `onMessage` is called for each message, but does not receive the payload. It is also called when the
+    /// subscription starts, because earlier messages may have been missed.
     package func subscribe(to channel: String, onMessage: @escaping @Sendable () -> Void) async throws(RedisError) {
         handler.value.onMessage = onMessage
         try await send(["SUBSCRIBE", channel])
@@ -120,7 +123,9 @@ import Threads
         _ = try await pipeline([["UNLINK", unusedKey]], before: deadline)
     }
 
-    /// Authenticates and selects the database, or closes the connection.
+    /// Authenticates and selects the database.
+    ///
+    /// The connection is closed on failure.
     func logIn() async throws(RedisError) {
         do throws(RedisError) {
             try await send(greeting)
@@ -139,8 +144,8 @@ import Threads
 
     /// The first command on a connection.
     ///
-    /// One is needed even without a password, because only a reply proves that the server accepted our side of the
-    /// TLS handshake.
+    /// We send a command even if there is no password, because only a reply proves that the server accepted our side of
+    /// the TLS handshake.
     private var greeting: RedisCommand {
         guard let password = endpoint.password?.reveal() else { return ["PING"] }
         guard let user = endpoint.user else { return ["AUTH", password] }

@@ -7,9 +7,11 @@ import NIOSSL
 import Synchronization
 import Threads
 
-/// Opens connections with one shared TLS context, so that new certificates apply to the server and every sentinel.
+/// Opens Redis connections.
+///
+/// All connections share a TLS context, so renewed certificates apply to the server and every sentinel.
 package final class RedisConnector: Sendable {
-    /// Finds the IP addresses of a host name.
+    /// Resolves a host name to IP addresses.
     package typealias Lookup = @Sendable (String) async throws -> [String]
 
     private struct TLS {
@@ -20,7 +22,7 @@ package final class RedisConnector: Sendable {
         var context: TLSClientContext?
     }
 
-    /// Asks the system's resolver.
+    /// Uses the system resolver.
     package static let systemLookup: Lookup = { host in
         try await HostNames.shared.addresses(of: host, within: RedisConnection.timeout / 2)
     }
@@ -32,7 +34,9 @@ package final class RedisConnector: Sendable {
     private let onOutOfMemory: @Sendable () -> Void
     private let tls: Mutex<TLS?>
 
-    /// Creates a connector, which uses plain TCP if `tls` is nil.
+    /// Creates a connector.
+    ///
+    /// Pass nil for `tls` to use plain TCP.
     ///
     /// `onOutOfMemory` is called whenever one of its connections gets an `OOM` error.
     package init(
@@ -47,7 +51,7 @@ package final class RedisConnector: Sendable {
 
     /// Uses these certificates for new connections.
     ///
-    /// A connector that was created without TLS does not switch to it.
+    /// This does not enable TLS on a plain TCP connector.
     ///
     /// - Throws: If the certificates are unusable. The previous ones then stay in use.
     package func renewTLS(_ settings: TLSClientSettings) throws {
@@ -58,7 +62,9 @@ package final class RedisConnector: Sendable {
         }
     }
 
-    /// Connects to the endpoint's host, or to `ipAddress` under that host's name, and authenticates.
+    /// Connects to the endpoint and authenticates.
+    ///
+    /// Pass `ipAddress` to skip the DNS lookup. TLS still verifies the endpoint's host name.
     ///
     /// - Throws: `errorReply` if the server rejects the login, and `cannotConnect` for any other error.
     @RedisActor package func connect(

@@ -5,7 +5,7 @@ import Threads
 @RedisActor package final class RedisLink {
     enum Destination {
         case server(RedisEndpoint)
-        /// The master that the sentinels name at the time of connecting.
+        /// The master reported by the sentinels at connection time.
         case master(of: Sentinels)
         /// The same IP address as another link.
         ///
@@ -21,7 +21,7 @@ import Threads
         let retryAt: ContinuousClock.Instant
     }
 
-    /// After a failed attempt, callers get its error for this long.
+    /// How long a connection error is cached before we try again.
     private static let retryDelay = Duration.milliseconds(100)
 
     /// The last connection that was opened, which may have been closed since.
@@ -29,11 +29,11 @@ import Threads
 
     private let destination: Destination
     private let connector: RedisConnector
-    /// The `id` of the parent's connection at the time when `current` was opened.
+    /// The parent's connection ID when `current` was opened.
     private var parentConnectionID: UInt64?
     /// The connection attempt in progress.
     private var attempt: EventLoopFuture<Outcome>?
-    /// Nil unless the last attempt has failed.
+    /// The error from the last attempt, if it failed.
     private var lastFailure: Failure?
     private var isClosed = false
 
@@ -84,8 +84,8 @@ import Threads
 
     /// Starts the connection attempt that all callers share.
     ///
-    /// It runs in its own task because it must outlive their deadlines, or a slow server could never be reached. Each
-    /// step has a timeout, so the task ends by itself.
+    /// The attempt runs in its own task so that it can outlive the callers' deadlines. Otherwise we could never connect
+    /// to a slow server. Each step has a timeout, so the task always finishes.
     private func startAttempt() -> EventLoopFuture<Outcome> {
         let promise = RedisActor.thread.loop.makePromise(of: Outcome.self)
         attempt = promise.futureResult

@@ -1,14 +1,14 @@
 import Basics
 
-/// The error replies that concern a whole connection or server, and not just one command.
+/// Error replies that affect the whole connection or server rather than a single command.
 extension RedisReply {
     /// The server is a replica, has lost its replicas, is restarting, or requires authentication.
     private static let reconnectCodes = ["READONLY", "MASTERDOWN", "NOREPLICAS", "UNBLOCKED", "LOADING", "NOAUTH"]
-    /// The same conditions, in errors that have no code of their own.
+    /// Messages that indicate the same conditions but have no dedicated error code.
     private static let reconnectPhrases = ["WAIT cannot be used with", "unauthenticated"]
     private static let maxErrorBytes = 400
 
-    /// Whether a new connection might succeed, because it authenticates again and may reach the new master.
+    /// Whether reconnecting might fix this error, by reauthenticating or by reaching the new master.
     var requiresReconnect: Bool {
         guard let errorText else { return false }
         let hasCode = Self.reconnectCodes.contains { Self.error(errorText, hasCode: $0) }
@@ -26,7 +26,9 @@ extension RedisReply {
         return text.printable(limit: Self.maxErrorBytes)
     }
 
-    /// Before Redis 7, the code of an error inside a script appears in the middle of the text, after a dash.
+    /// Whether an error message has the given code.
+    ///
+    /// Before Redis 7, script errors have the code in the middle of the message, after a dash.
     private static func error(_ text: String, hasCode code: String) -> Bool {
         text.hasPrefix("\(code) ") || text.contains("-\(code) ")
     }

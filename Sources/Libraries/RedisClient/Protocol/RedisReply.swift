@@ -1,6 +1,6 @@
 import Basics
 
-/// A reply in RESP2.
+/// A RESP2 reply.
 ///
 /// Its strings are always ASCII, so comparing and hashing them is cheap and exact. The decoder replaces every other
 /// byte with U+001A (substitute), so binary values must be stored in an encoding such as base64.

@@ -7,7 +7,9 @@ import NIOCore
 /// not thread-safe and belongs to one event loop.
 @safe final class RedisReplyDecoder {
     private static let maxReplyBytes = 16 << 20
-    /// The limit for nested arrays, because hiredis 1.x has none of its own and frees them recursively.
+    /// The maximum array nesting depth.
+    ///
+    /// hiredis 1.x has no limit and frees nested arrays recursively.
     private static let maxDepth = 7
 
     // SAFETY: The reader is made in `init`, freed in `deinit` and never handed out.
@@ -15,7 +17,7 @@ import NIOCore
     private var bytesSinceLastReply = 0
 
     init() {
-        // SAFETY: A null pointer means that memory has run out, which no Swift program survives either.
+        // SAFETY: The pointer is null only if allocation failed, which is always fatal in Swift.
         guard let reader = unsafe chiredis_reader_create() else {
             preconditionFailure("redisReaderCreate: out of memory")
         }
@@ -23,7 +25,7 @@ import NIOCore
     }
 
     deinit {
-        // SAFETY: The only reference to the reader ends here.
+        // SAFETY: This is the only reference to the reader.
         unsafe redisReaderFree(reader)
     }
 
@@ -41,18 +43,18 @@ import NIOCore
 
     /// The next complete reply, or nil if more bytes are needed.
     func next() throws(RedisError) -> RedisReply? {
-        // SAFETY: hiredis writes the pointer of a finished reply, or null.
+        // SAFETY: hiredis stores either a pointer to a complete reply or null.
         var pointer: UnsafeMutableRawPointer?
         guard unsafe redisReaderGetReply(reader, &pointer) == REDIS_OK else { throw .protocolViolation }
 
-        // SAFETY: The reader is valid, and `ridx` is a plain number: how deep it is inside an unfinished reply.
+        // SAFETY: The reader is valid, and `ridx` is just an integer holding the current nesting depth.
         let unfinishedDepth = unsafe reader.pointee.ridx
         guard unfinishedDepth <= Self.maxDepth + 1 else { throw .protocolViolation }
 
         guard let pointer = unsafe pointer else { return nil }
         bytesSinceLastReply = 0
 
-        // SAFETY: hiredis's default functions make a `redisReply`, which is ours until we free it.
+        // SAFETY: hiredis's default functions allocate a `redisReply`, and we own it.
         defer { unsafe freeReplyObject(pointer) }
         return unsafe Self.copy(pointer.assumingMemoryBound(to: redisReply.self), depth: 0)
     }
@@ -78,7 +80,9 @@ import NIOCore
         }
     }
 
-    /// Replaces every byte that is not ASCII, because Swift takes seconds to compare a few thousand combining marks.
+    /// Returns the reply's text with non-ASCII bytes replaced.
+    ///
+    /// Swift can take seconds to compare strings that contain thousands of combining marks.
     @unsafe private static func asciiText(of reply: redisReply) -> String {
         // SAFETY: In a string or an error, `str` points to `len` bytes. They are copied before this function returns.
         guard let start = unsafe reply.str else { return "" }

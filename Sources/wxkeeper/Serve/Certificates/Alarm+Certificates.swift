@@ -3,7 +3,9 @@ import Basics
 package import KeeperCore
 package import Localization
 
-/// The alarms about a node's certificates, which `CertificateWatcher` logs itself.
+/// Certificate alarms.
+///
+/// `CertificateWatcher` is responsible for logging them.
 extension Alarm {
     /// A certificate that the node presents, or one in its chain, expires soon.
     package static func certificateExpiring(_ node: NodeName, _ role: CertificateRole, timeLeft: Duration) -> Alarm {
@@ -12,13 +14,13 @@ extension Alarm {
             code: "certificate-expiring",
             severity: .warning,
             summary: Localized(
-                en: "the certificate in \(role) of node \(node) expires in \(time)",
+                en: "the certificate in \(role) on node \(node) expires in \(time)",
                 zh: "节点 \(node) 的 \(role) 证书将在 \(time)后过期"
             ),
             advice: renewalAdvice
         )
         var alarm = expiryAlarm(message, of: role)
-        // The alarm starts two weeks ahead, and hourly reminders would teach people to ignore the chat.
+        // Remind daily. The alarm fires two weeks before expiry, and people would learn to ignore hourly reminders.
         alarm.reminderInterval = Schedule.day
         return alarm
     }
@@ -28,7 +30,7 @@ extension Alarm {
             code: "certificate-expired",
             severity: .critical,
             summary: Localized(
-                en: "the certificate in \(role) of node \(node) has expired",
+                en: "the certificate in \(role) on node \(node) has expired",
                 zh: "节点 \(node) 的 \(role) 证书已过期"
             ),
             advice: renewalAdvice
@@ -132,7 +134,7 @@ extension CertificateFailure {
             )
         case .timedOut:
             Localized(
-                en: "check that no file is a pipe or on an unresponsive disk",
+                en: "check whether any of the files is a pipe or on an unresponsive disk",
                 zh: "请检查证书文件是不是管道、所在磁盘是否卡住"
             )
         }

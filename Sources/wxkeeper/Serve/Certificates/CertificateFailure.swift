@@ -1,6 +1,6 @@
 package import KeeperCore
 
-/// What a node uses a set of certificate files for.
+/// The purpose of a set of certificate files.
 ///
 /// The raw value is the configuration section that names the files.
 package enum CertificateRole: String, Sendable, CaseIterable {
@@ -12,9 +12,9 @@ package enum CertificateRole: String, Sendable, CaseIterable {
     case redis = "cluster.redis-tls"
 }
 
-/// Why a node has kept its previous certificates instead of those that are in the files now.
+/// The reason new certificate files could not be loaded.
 package enum CertificateFailure: Error, Hashable, Sendable {
-    /// One file of a role, by its key in the configuration.
+    /// Identifies a file by its configuration key.
     package enum File: String, Sendable {
         case certificate
         case key
@@ -23,9 +23,9 @@ package enum CertificateFailure: Error, Hashable, Sendable {
 
     /// `reason` is the system's error text, such as "Permission denied".
     case unreadable(File, reason: Excerpt)
-    /// The file is empty or damaged, or holds something else.
+    /// The file is empty, corrupt or in the wrong format.
     case malformed(File)
-    /// The key belongs to another certificate, as it does while only one of the two files has been renewed.
+    /// The key does not match the certificate, for example because only one of them has been renewed.
     case keyMismatch
     /// A key or a signature is weak, or of a type that is not supported.
     case unsupported

@@ -10,10 +10,10 @@ import Logging
 import ServiceLifecycle
 import Synchronization
 
-/// Loads the renewed certificate files of one role, and raises alarms about them.
+/// Watches one role's certificate files, reloading them when they change and raising alarms for any problems.
 ///
-/// It reads only those files and never the configuration, so an unfinished edit there neither goes live nor blocks a
-/// renewal. It polls, because inotify sees neither a swapped link further up the path nor a change on NFS.
+/// The watcher never reads the configuration file, so a half-finished edit cannot take effect or block a renewal. It
+/// uses polling, because inotify misses symlink swaps in parent directories and changes on NFS.
 final class CertificateWatcher: Service {
     private static let interval = Duration.seconds(5)
     /// A renewal writes its files one at a time, so it is normal for them to be briefly unusable.
@@ -65,12 +65,14 @@ final class CertificateWatcher: Service {
         }
     }
 
-    /// Throws a `CertificateFailure` and keeps the previous certificates if the files cannot be used.
+    /// Installs the certificates on disk if they have changed.
+    ///
+    /// - Throws: `CertificateFailure` if the files are unusable. The previous certificates remain in use.
     private func renewIfChanged() async throws {
         guard let inUse = activeConfiguration.certificates(for: role) else { return }
         let onDisk = try await reread(inUse)
 
-        // Applying the same certificate again would make a new TLS context, in which no session can be resumed.
+        // Skip unchanged certificates, because a new TLS context would prevent clients from resuming their sessions.
         guard onDisk != inUse else { return }
 
         if try activeConfiguration.replace(inUse, with: onDisk) {
@@ -91,7 +93,9 @@ final class CertificateWatcher: Service {
         return try result.get()
     }
 
-    /// Checks the certificate in use, which differs from the one on disk while the files are unusable.
+    /// The expiry alarm for the certificate in use, if any.
+    ///
+    /// That certificate may differ from the one on disk if a renewal failed.
     private var expiryAlarm: Alarm? {
         guard let identity = activeConfiguration.certificates(for: role)?.identity else { return nil }
         let timeLeft = Duration.seconds(identity.expiry - Date.now.unixSeconds)

@@ -3,13 +3,13 @@ import KeeperConfiguration
 import KeeperCore
 import RedisClient
 
-/// What was read from the certificate files of one role, together with their paths.
+/// The certificates and keys loaded for one role, along with their paths.
 ///
-/// Two values are equal if the files had the same certificates and keys, whatever their dates and inodes were.
+/// Equality ignores file metadata such as timestamps and inodes.
 enum LoadedCertificates: Equatable {
     case server(TLSIdentity)
     case publicServer(TLSIdentity)
-    /// Without a file, the system's CAs are trusted.
+    /// If `authoritiesFile` is nil, the system CAs are trusted.
     case redis(TLSClientSettings, authoritiesFile: String?)
 
     var role: CertificateRole {
@@ -20,7 +20,7 @@ enum LoadedCertificates: Equatable {
         }
     }
 
-    /// The certificate that we present, which is optional for Redis.
+    /// The certificate we present, or nil if no Redis client certificate is configured.
     var identity: TLSIdentity? {
         switch self {
         case .server(let identity), .publicServer(let identity): identity
@@ -28,10 +28,10 @@ enum LoadedCertificates: Equatable {
         }
     }
 
-    /// Reads the same paths again, blocking on the disk.
+    /// Rereads the files using blocking I/O.
     ///
-    /// Symbolic links are resolved on every read. That is how Kubernetes, which swaps `..data`, and certbot, which
-    /// swaps the links in `live/`, deliver a renewal.
+    /// Symlinks are resolved on every read, because both Kubernetes (`..data`) and certbot (`live/`) renew certificates
+    /// by swapping them.
     func reread() throws(CertificateFailure) -> LoadedCertificates {
         switch self {
         case .server(let identity):
@@ -85,7 +85,7 @@ enum LoadedCertificates: Equatable {
 }
 
 extension Configuration {
-    /// Has an entry for each role in which the node uses TLS.
+    /// The certificates for each role that uses TLS.
     var certificatesByRole: [CertificateRole: LoadedCertificates] {
         var certificates: [CertificateRole: LoadedCertificates] = [:]
         if let identity = node.tls {

@@ -3,7 +3,9 @@ import Basics
 import FoundationEssentials
 public import Logging
 
-/// The format of a log entry, which is always a single line regardless of the characters in its text.
+/// The log output format.
+///
+/// Each entry is a single line, whatever characters it contains.
 enum LogFormat: String, CaseIterable, ExpressibleByArgument {
     case text
     case json
@@ -43,14 +45,16 @@ enum LogFormat: String, CaseIterable, ExpressibleByArgument {
 extension Logger.Level: @retroactive ExpressibleByArgument {}
 
 extension Logger.MetadataValue {
-    /// The value, in quotes if it could be mistaken for several fields or for none.
+    /// The value, quoted if it is empty or contains spaces or special characters.
     fileprivate var word: String {
         let text = description
         let isPlain = !text.isEmpty && text.utf8.allSatisfy { $0.isVisible && $0 != UInt8(ascii: "\"") }
         return isPlain ? text : JSON.quoted(text)
     }
 
-    /// A Boolean stays one, and everything else becomes a string.
+    /// The value as JSON.
+    ///
+    /// Everything except Booleans is encoded as a string.
     fileprivate var json: String {
         if case .stringConvertible(let flag as Bool) = self {
             return flag.description

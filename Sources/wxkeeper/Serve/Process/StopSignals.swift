@@ -7,9 +7,9 @@ import Synchronization
 
 /// Handles SIGTERM and SIGINT for `wxkeeper serve`, on the main thread.
 ///
-/// `ServiceGroup` can wait for signals too, but only once it runs, only for the first one, and only while the
-/// cooperative pool has a free thread. We must also end a process whose start or shutdown is stuck, so the main thread
-/// does nothing else. The signals are blocked before `main` (see CLinux), so none is lost, even for PID 1.
+/// `ServiceGroup`'s signal handling is not enough: it is inactive during startup, ignores a second signal, and needs a
+/// free thread in the cooperative pool. Dedicating the main thread to signals lets us exit even if startup or shutdown
+/// hangs. The signals are blocked before `main` (see CLinux), so none are lost, even when running as PID 1.
 enum StopSignals {
     private struct Shutdown {
         let requests: AsyncStream<Void>.Continuation
@@ -20,16 +20,17 @@ enum StopSignals {
     /// Nil during startup, when there is nothing to hand over yet.
     private static let shutdown = Mutex<Shutdown?>(nil)
 
-    /// Returns a stream that yields on the first signal, which would otherwise end the process.
+    /// Returns a stream that yields when the first signal arrives.
     ///
-    /// If the process is still running `timeout` after that signal, it exits with 1.
+    /// Until this is called, a signal exits the process immediately. Afterwards, the process has `timeout` to shut down
+    /// before it exits with status 1.
     static func stopRequests(timeout: Duration, logger: Logger) -> AsyncStream<Void> {
         let (requests, continuation) = AsyncStream.makeStream(of: Void.self)
         shutdown.withLock { $0 = Shutdown(requests: continuation, timeout: timeout, logger: logger) }
         return requests
     }
 
-    /// Occupies the calling thread until the process ends.
+    /// Handles signals on the calling thread until the process exits.
     static func handle() -> Never {
         _ = waitForSignal(timeout: nil)
         guard let shutdown = shutdown.withLock({ $0 }) else { _exit(0) }
@@ -43,7 +44,7 @@ enum StopSignals {
             _exit(0)
         }
 
-        // The pause lets the log's thread write the message.
+        // Sleep briefly so that the logging thread can write the message.
         shutdown.logger.log(.shutdownStuck)
         sleep(1)
         _exit(1)

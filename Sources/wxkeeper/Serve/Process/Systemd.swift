@@ -1,7 +1,7 @@
 import Basics
 import CLinux
 
-/// Sends sd_notify(3) messages to systemd, or does nothing without systemd.
+/// Sends sd_notify(3) messages when running under systemd.
 enum Systemd {
     /// The unit's `WatchdogSec`, or nil if it has none.
     static var watchdogTimeout: Duration? {
@@ -14,13 +14,13 @@ enum Systemd {
     static func notifyReloading() { notify("RELOADING=1") }
     static func pingWatchdog() { notify("WATCHDOG=1") }
 
-    /// Also asks systemd to wait that long, even if the unit's `TimeoutStopSec` is shorter.
+    /// Tells systemd that the node is stopping, and extends `TimeoutStopSec` to `timeout` if necessary.
     static func notifyStopping(within timeout: Duration) {
         notify("STOPPING=1\nEXTEND_TIMEOUT_USEC=\(timeout.milliseconds * 1000)")
     }
 
     private static func notify(_ state: String) {
-        // SAFETY: The function reads the terminated string, and keeps no pointer.
+        // SAFETY: The string is null-terminated, and the function does not retain it.
         unsafe clinux_notify(state)
     }
 }

@@ -1,6 +1,8 @@
 import ServiceLifecycle
 
-/// Wraps a service that runs until it is cancelled, and has nothing to finish at a shutdown.
+/// Cancels the wrapped service on graceful shutdown.
+///
+/// Use this for services that need no cleanup.
 struct CancelledOnShutdown: Service {
     let service: any Service
 
@@ -8,7 +10,7 @@ struct CancelledOnShutdown: Service {
         do {
             try await cancelWhenGracefulShutdown { try await service.run() }
         } catch is CancellationError {
-            // This is how such a service ends.
+            // Cancellation is expected.
         }
     }
 }

@@ -4,11 +4,13 @@ import Localization
 import Logging
 import ServiceLifecycle
 
-/// Waits for a request to stop, gives up the lease, and then ends, which shuts the other services down.
+/// Waits for a stop request and then releases the lease.
+///
+/// When this service returns, the others shut down.
 struct Handover: Service {
     let stopRequests: AsyncStream<Void>
     let node: NodeService
-    /// How long the node goes on serving, so that load balancers can notice that it is no longer ready.
+    /// How long to keep serving, so that load balancers have time to notice that the node is no longer ready.
     let drain: Duration
     let logger: Logger
 

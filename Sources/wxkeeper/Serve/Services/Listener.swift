@@ -4,7 +4,9 @@ import KeeperNode
 import KeeperServer
 import ServiceLifecycle
 
-/// Runs the HTTP server, from the node's first read of the store until the shutdown's grace period ends.
+/// Runs the HTTP server.
+///
+/// The server starts after the node first reads the store, and stops when the shutdown grace period ends.
 struct Listener: Service {
     /// If Redis is unavailable, the node starts listening after this long anyway, so that it can report the problem.
     private static let firstReadTimeout = Duration.seconds(2)
@@ -13,9 +15,12 @@ struct Listener: Service {
     let server: KeeperServer
     let onListening: @Sendable () -> Void
 
-    /// Throws if the server cannot listen, after it has given up the lease.
+    /// Serves requests until shutdown.
+    ///
+    /// - Throws: If the server cannot listen. The lease is released first.
     func run() async throws {
-        // A load balancer retries a refused connection elsewhere, but would pass "no token" on to the caller.
+        // Don't listen until the tokens are loaded. A load balancer retries a refused connection on another node, but
+        // it would forward a "no token" error to the caller.
         await node.waitForFirstRead(within: Self.firstReadTimeout)
         guard !Task.isShuttingDownGracefully else { return }
 
@@ -30,7 +35,7 @@ struct Listener: Service {
         }
     }
 
-    /// Cancels the server when the grace period ends, because it would otherwise wait for its slowest caller.
+    /// Runs the server and cancels it when the grace period ends, so that slow clients cannot delay shutdown.
     private func serve() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {

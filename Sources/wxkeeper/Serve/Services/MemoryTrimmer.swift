@@ -1,9 +1,11 @@
 import CLinux
 import ServiceLifecycle
 
-/// Returns free memory to the kernel, because glibc does not release the holes in its heap by itself.
+/// Periodically returns free memory to the kernel.
+///
+/// glibc does not do this automatically when the heap is fragmented.
 struct MemoryTrimmer: Service {
-    /// By then, the memory that was used to read the configuration has been freed.
+    /// Long enough for the memory used to parse the configuration to be freed.
     private static let initialDelay = Duration.seconds(5)
     private static let interval = Duration.seconds(30)
 

@@ -1,7 +1,7 @@
 import KeeperNode
 import ServiceLifecycle
 
-/// Runs the node's loop and its store until the shutdown, and then lets them write the last of the history.
+/// Runs the node's loop and store, and lets them flush pending history on shutdown.
 struct NodeRunner: Service {
     let node: NodeService
 

@@ -4,11 +4,11 @@ import KeeperConfiguration
 /// Generates the files for a single node, or for the first node of a cluster.
 struct FirstNodeSetup {
     let interview: Interview
-    /// The cluster's name, which is used only if the user gives a Redis URL.
+    /// The cluster name to use if the user provides a Redis URL.
     let cluster: String
     let target: NodeFolder
 
-    /// Asks the questions, and returns the text of each file by its name.
+    /// Prompts the user and returns the file contents, keyed by file name.
     func makeFiles() throws -> [String: String] {
         let appid = try interview.askAppID()
         let kind = try interview.askKind(of: appid)

@@ -65,13 +65,13 @@ struct InitCommand: AsyncParsableCommand {
             let configuration = try await check(target)
             try Terminal.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
         } catch {
-            // Otherwise the next attempt would fail, because the files exist.
+            // Clean up, so that leftover files don't make the next attempt fail.
             target.removeCreatedFiles()
             throw error
         }
     }
 
-    /// Reads the new configuration as the node will, and makes sure that its cluster's name is not taken.
+    /// Loads the new configuration and checks that the cluster name is not already taken.
     private func check(_ target: NodeFolder) async throws -> Configuration {
         let configuration = try Configuration(file: target.configurationFile, environment: ProcessEnvironment.variables)
         for warning in configuration.warnings {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Localization
 
-/// Options that answer the prompts of `wxkeeper init` in advance.
+/// Options that replace the interactive prompts in `wxkeeper init`.
 struct InitOptions: ParsableArguments {
     static let defaultCluster = "prod"
 
@@ -15,7 +15,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "The kind of app: official-account, mini-program or wecom. An id that starts with ww implies wecom.",
+            en: "The kind of app: 'official-account', 'mini-program' or 'wecom'. Ids starting with 'ww' imply 'wecom'.",
             zh: "official-account（公众号）、mini-program（小程序）或 wecom（企业微信）；ww 开头的 ID 按企业微信处理。"
         )
     )
@@ -26,7 +26,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "The file that contains the AppSecret (- for standard input).",
+            en: "A file containing the AppSecret ('-' for standard input).",
             zh: "存放 AppSecret 的文件，- 表示标准输入。"
         )
     )
@@ -49,7 +49,7 @@ struct InitOptions: ParsableArguments {
     @Option(help: ArgumentHelp(en: "The name of this node. (default: the host name)", zh: "节点名称，默认为主机名。"))
     var id: String?
 
-    /// Whether any option is given that makes sense only for the first node.
+    /// Whether the user passed any options that apply only to the first node.
     var hasFirstNodeOptions: Bool {
         [appid, kind, name, secretFile, redis, cluster].contains { $0 != nil }
     }

@@ -2,7 +2,9 @@ import Basics
 import FoundationEssentials
 import KeeperConfiguration
 
-/// The prompts of `wxkeeper init`, each of which is skipped if an option answers it.
+/// The interactive prompts for `wxkeeper init`.
+///
+/// A prompt is skipped if the corresponding option was passed.
 struct Interview {
     let options: InitOptions
 
@@ -11,7 +13,9 @@ struct Interview {
         return try prompt.answer(given: options.appid) { $0.isName(punctuation: "_-") }
     }
 
-    /// Only an id that starts with `ww` determines the kind, because older corporations' ids look like account ids.
+    /// Asks for the app's kind, unless a `ww` prefix identifies it as WeCom.
+    ///
+    /// Other ids are ambiguous, because older corpids look like ordinary appids.
     func askKind(of appid: String) throws -> App.Kind {
         if appid.looksLikeCorpID {
             if let given = options.kind, App.Kind(rawValue: given) != .wecom {
@@ -46,9 +50,9 @@ struct Interview {
         return name.isEmpty ? nil : name
     }
 
-    /// Nil for a single node.
+    /// Asks for the Redis URL, and returns nil for a single node.
     func askRedisURL() throws -> String? {
-        // An invalid option is explained in more detail when the new file is read.
+        // Don't validate the option here, because loading the new file gives a more detailed error.
         if let given = options.redis {
             return given.isEmpty ? nil : given
         }

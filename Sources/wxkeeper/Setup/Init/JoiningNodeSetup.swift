@@ -2,8 +2,9 @@ import Basics
 import FoundationEssentials
 import KeeperConfiguration
 
-/// Generates the files for an additional node: another node's configuration with a new identity, and the files it
-/// names.
+/// Generates the files for a node that joins a cluster.
+///
+/// This copies an existing node's configuration and the files it references, and changes the node's identity.
 struct JoiningNodeSetup {
     private static let maxFileBytes = 1 << 24
 
@@ -11,7 +12,7 @@ struct JoiningNodeSetup {
     let target: NodeFolder
     let interview: Interview
 
-    /// Asks the questions, and returns the text of each file by its relative path.
+    /// Prompts the user and returns the file contents, keyed by relative path.
     func makeFiles() throws -> [String: String] {
         let environment = ProcessEnvironment.variables
         guard try Configuration.membership(file: source.configurationFile, environment: environment) != nil else {
@@ -22,7 +23,8 @@ struct JoiningNodeSetup {
         try replaceIdentity(in: &document)
 
         var files = [NodeFolder.configurationName: document.text]
-        // Files outside the folder are left to the operator. Reading the new configuration reports any that is missing.
+        // The operator must copy any files outside the directory. Missing ones are reported when the new configuration
+        // is loaded.
         for name in document.namedFiles(environment: environment).compactMap(target.relativePath) {
             files[name] = try readIfPresent("\(source.path)/\(name)")
         }
@@ -45,7 +47,7 @@ struct JoiningNodeSetup {
         document[node: "advertise"] = nil
         document[node: "state"] = target.stateFolder
 
-        // Only a wildcard or a loopback address means the same on every machine.
+        // Only wildcard and loopback addresses can be reused on another machine.
         let oldPublic = document[node: "public"].flatMap { HostPort($0) }
         if let oldPublic, oldPublic.isConcrete, !oldPublic.isLoopback {
             let newPublic = HostPort(host: listen.host, port: oldPublic.port).description

@@ -1,14 +1,16 @@
 import FoundationEssentials
 import Glibc
 
-/// A folder with a node's configuration and secrets, as `wxkeeper init` lays it out.
+/// The directory that `wxkeeper init` creates for a node's configuration and secrets.
 struct NodeFolder {
-    /// The name of the user and of the group that the Debian package creates.
+    /// The user and group created by the Debian package.
     static let serviceUser = "wxkeeper"
     static let configurationName = "wxkeeper.yaml"
     static let appKeyName = "app.key"
     static let adminKeyName = "admin.key"
-    /// A node knows only the hashes of these keys, so it neither needs nor gets the files.
+    /// The client key files.
+    ///
+    /// The node needs only the keys' hashes, so it is not given access to these files.
     static let clientKeyNames = [appKeyName, adminKeyName]
 
     let path: String
@@ -20,7 +22,7 @@ struct NodeFolder {
 
     var configurationFile: String { "\(path)/\(Self.configurationName)" }
 
-    /// Whether we are root, and this is the folder that the Debian package made.
+    /// Whether we are running as root and this directory was created by the Debian package.
     var isForService: Bool {
         let attributes = try? FileManager.default.attributesOfItem(atPath: path)
         let group = attributes?[.groupOwnerAccountName] as? String
@@ -30,7 +32,7 @@ struct NodeFolder {
     /// The value for `node.state`.
     var stateFolder: String { isForService ? "/var/lib/wxkeeper" : "state" }
 
-    /// Returns the relative path of a file that the configuration names, or nil if it is outside this folder.
+    /// Returns the path of `file` relative to this directory, or nil if the file is outside it.
     func relativePath(of file: String) -> String? {
         let folder = URL(filePath: path, directoryHint: .isDirectory).absoluteURL.standardized
         let components = URL(filePath: file, relativeTo: folder).absoluteURL.standardized.pathComponents
@@ -38,7 +40,9 @@ struct NodeFolder {
         return components.dropFirst(folder.pathComponents.count).joined(separator: "/")
     }
 
-    /// Creates files that only the node's user can read, given their relative paths and contents.
+    /// Creates files that only the node's user can read.
+    ///
+    /// `files` maps relative paths to contents.
     ///
     /// `hiddenFromService` lists the files that the packaged service must not read.
     mutating func write(_ files: [String: String], hiddenFromService: [String]) throws {
@@ -59,13 +63,13 @@ struct NodeFolder {
 
     func removeCreatedFiles() {
         for written in createdPaths.reversed() {
-            // Unlike FileManager, this leaves a folder alone if there is anything else in it.
+            // Unlike FileManager, `remove` does not delete non-empty directories.
             // SAFETY: `remove` only reads the path.
             unsafe remove(written)
         }
     }
 
-    /// The service also needs access to the subfolders that contain the file.
+    /// Makes the service user the owner of a file and the subdirectories leading to it.
     private func chownToServiceUser(_ name: String) throws {
         var current = path
         for component in name.split(separator: "/") {

@@ -18,7 +18,9 @@ struct Relay {
     /// The environment that points other commands at the same WeChat.
     var variables: String { "WXKEEPER_WECHAT_BASE_URL=\(wechat.url)" }
 
-    /// Starts a node with `keys` in its `wechat` section, through a `launcher` command that execs its arguments.
+    /// Starts a node and runs `body`.
+    ///
+    /// `keys` is extra YAML for the `wechat` section. `launcher` is a wrapper command that execs its arguments.
     static func with(
         wechat keys: String = "",
         launcher: String = "",
@@ -44,7 +46,7 @@ struct Relay {
         try await read("/cgi-bin/media/\(name)", options)
     }
 
-    /// Posts more than the buffers between caller and WeChat can hold.
+    /// Uploads a body that is too large for the buffers between the caller and WeChat.
     func upload(_ name: String) async throws -> String {
         try await machine.run("truncate -s 60M video")
         return try await call(name, "--data-binary @video")

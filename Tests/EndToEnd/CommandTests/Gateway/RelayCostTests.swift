@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Combining marks in a response cost little CPU time.
+/// Checks that combining marks in a response don't cause excessive CPU usage.
 @Suite(.serialized, .enabled(if: isBenchmarkRun)) struct RelayCostTests {
     @Test func combiningMarksInADownloadUseLittleCPU() async throws {
         try await Relay.with { relay in

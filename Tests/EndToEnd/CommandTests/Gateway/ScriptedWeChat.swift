@@ -3,8 +3,8 @@ import TestSupport
 
 /// A stub WeChat server that responds with arbitrary bytes, including invalid HTTP.
 ///
-/// The last path component selects the response. `readDelay=N` in the query delays reading the body by N seconds,
-/// and `responseDelay=N` delays the response.
+/// The last path component selects the response. `readDelay=N` in the query delays reading the body by N seconds, and
+/// `responseDelay=N` delays the response.
 struct ScriptedWeChat {
     private static let script = """
         import http.client, socketserver, sys, time, urllib.parse

@@ -12,7 +12,7 @@ func clusterSection(_ redis: RedisServer, secret: String = "the-secret-of-this-c
     "cluster: { name: prod, redis: '\(redis.url)', secret: { value: \(secret) } }\n"
 }
 
-/// A fresh home folder, a free port and a simulated WeChat with one app.
+/// A test environment with a fresh home directory, a free port and a simulated WeChat that has one app.
 struct Machine {
     let sandbox: Sandbox
     let wechat: SimulatorServer
@@ -47,7 +47,9 @@ struct Machine {
         }
     }
 
-    /// Starts a shell command, which may begin with variable assignments, in the home folder.
+    /// Starts a shell command in the home directory.
+    ///
+    /// The command may begin with variable assignments.
     @discardableResult
     func start(_ command: String = "wxkeeper serve --config a.yaml") async throws -> ChildProcess {
         try await sandbox.start("sh", ["-c", "cd && exec env \(command)"], environment: environment)

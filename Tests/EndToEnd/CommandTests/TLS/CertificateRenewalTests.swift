@@ -122,7 +122,7 @@ import WeChatSimulator
 
     @Test func anAlarmIsRaisedFourteenDaysBeforeExpiryAndClearsOnRenewal() async throws {
         try await TLSNode.with(daysLeft: 14) { node in
-            let message = "the certificate in node.tls of node a expires in 1"
+            let message = "the certificate in node.tls on node a expires in 1"
             try await node.waitUntil("/status", contains: message)
             try await node.webhook.waitFor(message)
             #expect(try await node.read("/metrics").contains(#"wxkeeper_alarms{kind="certificate-expiring"} 1"#))
@@ -141,7 +141,7 @@ import WeChatSimulator
             try await node.machine.run("cat issuer.pem >>new.pem").checked()
             try await node.machine.mountCertificate("new")
 
-            let message = "the certificate in node.tls of node a has expired"
+            let message = "the certificate in node.tls on node a has expired"
             try await node.waitUntil("/status", contains: message)
             #expect(try await node.read("/status").contains(#""level":"critical""#))
             try await node.webhook.waitFor(message)
@@ -205,7 +205,7 @@ import WeChatSimulator
             try await machine.serve("\(otherNode) wxkeeper serve --config a.yaml", on: otherPort)
             let status = "WXKEEPER_KEY=\(clientKey) wxkeeper status"
 
-            try await machine.waitUntil(status, prints: "cluster.redis-tls of node b expires in")
+            try await machine.waitUntil(status, prints: "cluster.redis-tls on node b expires in")
 
             try await machine.mountCertificate("new")
             let reply = try await redis.run(

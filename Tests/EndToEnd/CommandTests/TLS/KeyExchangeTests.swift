@@ -3,10 +3,10 @@ import Testing
 
 /// A peer cannot force the executable into an expensive TLS key exchange.
 ///
-/// The system's OpenSSL configuration could disable those groups and hide a bug, so these tests run without it.
+/// These tests ignore the system's OpenSSL configuration, which could mask a bug by disabling the expensive groups.
 @Suite(.serialized) struct KeyExchangeTests {
     private static let noOpenSSLConfig = "OPENSSL_CONF=/dev/null"
-    /// RSA, since TLS 1.2 has no DHE with other keys.
+    /// TLS 1.2 needs an RSA key to negotiate DHE.
     private static let key = "rsa:2048"
 
     @Test func theServerNegotiatesOnlyCheapCurves() async throws {

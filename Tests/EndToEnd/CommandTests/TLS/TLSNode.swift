@@ -1,7 +1,9 @@
 import TestSupport
 import WeChatSimulator
 
-/// A running single node that serves the certificate `old` from the folder `tls`, and a webhook for its alarms.
+/// A single node running with TLS, plus a webhook that receives its alarms.
+///
+/// The node initially serves a certificate named `old` from the `tls` directory.
 struct TLSNode {
     /// Prints the body of each POST request.
     private static let webhookScript = """
@@ -56,7 +58,7 @@ struct TLSNode {
         try await machine.waitUntil(curl(path), prints: text)
     }
 
-    /// Whether a new connection gets this certificate.
+    /// Whether the node presents the named certificate on new connections.
     func isServing(_ name: String) async throws -> Bool {
         try await machine.run("curl -sf --cacert \(name).pem https://\(machine.address)/livez").ending == .exited(0)
     }
@@ -73,7 +75,9 @@ struct TLSNode {
 }
 
 extension Machine {
-    /// Writes a certificate to the file `pem` and its key to `key`; the arguments are options of `openssl req`.
+    /// Writes a certificate to the file `pem` and its key to the file `key`.
+    ///
+    /// The arguments are passed to `openssl req`.
     func makeCertificate(key: String, signing: String = "") async throws {
         let subject = "-subj /CN=a -addext subjectAltName=IP:127.0.0.1"
         try await run("openssl req -x509 -newkey \(key) -nodes \(subject) \(signing) -keyout key -out pem").checked()
