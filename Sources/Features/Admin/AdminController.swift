@@ -13,7 +13,7 @@ package struct AdminController: Sendable {
     private typealias KeyUsesByDigest = [[UInt8]: [KeyUse]]
 
     private static let defaultGrace = Duration.seconds(86_400)
-    /// Room for a client that lists three thousand apps.
+    /// Large enough for a client that lists 3,000 apps.
     private static let maxBodyBytes = 64 << 10
 
     let node: any NodeAPI
@@ -28,7 +28,7 @@ package struct AdminController: Sendable {
         changeSlots = Slots(resources.budget.changes)
     }
 
-    /// Everything below `/admin`.
+    /// The routes under `/admin`.
     package var routes: [Route] {
         let observer = Route.Audience.client(.observe)
         let administrator = Route.Audience.client(.admin)
@@ -124,9 +124,11 @@ package struct AdminController: Sendable {
         try await change(.removeApp(AppID(context.name)), request, context)
     }
 
-    // MARK: Changing
+    // MARK: Changes
 
-    /// The JSON object in the body, which may be left out.
+    /// Parses the body as a JSON object.
+    ///
+    /// An empty body is treated as an empty object.
     private func body(of request: Request, _ context: RouteContext) async throws(APIError) -> JSONValue {
         context.requester.connection.sendContinue()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
@@ -134,7 +136,7 @@ package struct AdminController: Sendable {
         guard let settings = try? JSON.decode(JSONValue.self, from: body), case .mapping = settings else {
             throw APIError(.badRequest, .settingsRequired)
         }
-        // They are stored in our encoding, in which the number 1e15 takes 18 bytes.
+        // Check the size again as it will be stored. Re-encoding can expand a value: 1e15 takes 18 bytes.
         guard JSON.encode(settings).count <= Self.maxBodyBytes else {
             throw APIError(.contentTooLarge, .bodyTooLarge(maxBytes: Self.maxBodyBytes))
         }
@@ -191,7 +193,7 @@ package struct AdminController: Sendable {
         return .hasVersion(oneOf: tags.split { "\", ".contains($0) }.map(String.init))
     }
 
-    // MARK: Answering
+    // MARK: Responses
 
     private func response(
         withApp id: AppID,

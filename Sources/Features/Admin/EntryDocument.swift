@@ -2,7 +2,9 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperRegistry
 
-/// An app or a client as the API returns it: its settings without secrets, and read-only fields in the same object.
+/// The API representation of an app or a client.
+///
+/// Its settings and read-only metadata are encoded as a single object. Secrets are omitted.
 struct EntryDocument: Encodable {
     struct Metadata: Encodable {
         enum CodingKeys: String, CodingKey {
@@ -12,11 +14,13 @@ struct EntryDocument: Encodable {
         }
 
         let source: Registry.Source
-        /// This and the next two are nil for an entry from the file.
+        /// The version, author and date are nil if the entry comes from the configuration file.
         let version: String?
         let changedBy: String?
         let changedAt: String?
-        /// A client's keys, newest first or in the order of the file.
+        /// A client's keys, newest first.
+        ///
+        /// Keys from the configuration file keep their original order.
         var keys: [KeyDocument]?
         /// A client's new key, set only in the response to the change that created it.
         var key: String?

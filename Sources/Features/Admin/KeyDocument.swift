@@ -8,7 +8,7 @@ import KeeperCore
 package struct KeyDocument: Codable, Sendable {
     package enum State: String, Codable, Sendable {
         case current
-        /// The key works until `until`.
+        /// The key has an expiry date in the future.
         case expiring
         case expired
     }
@@ -21,7 +21,7 @@ package struct KeyDocument: Codable, Sendable {
     /// Distinguishes a client's keys, but reveals nothing about them without the cluster's secret.
     package var id: String
     package var state: State
-    /// Nil for a key from the file.
+    /// Nil if the key comes from the configuration file.
     package var createdAt: String?
     package var until: String?
     package var lastSeen: String?

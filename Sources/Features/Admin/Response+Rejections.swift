@@ -11,7 +11,7 @@ import WeChatAPI
 /// The response to a rejected change: the usual error, plus the details that a form needs to display it.
 private struct RejectionDocument: Encodable {
     struct FieldError: Encodable {
-        /// Such as `can[1]`.
+        /// The setting's key path, such as `can[1]`.
         let key: String
         let message: String
     }

@@ -5,7 +5,7 @@ import KeeperCore
 package import KeeperNode
 import ServiceLifecycle
 
-/// The call log as the wiring sees it: its routes, its metrics and its background work.
+/// Provides the call log's routes, metrics and background tasks.
 package struct CallLogService: Service, MetricsSource {
     let traffic: Traffic
     private let node: any NodeAPI
@@ -32,7 +32,7 @@ package struct CallLogService: Service, MetricsSource {
         ]
     }
 
-    /// Records calls and posts their alarms until it is cancelled, and then writes the last calls.
+    /// Records calls and raises alarms until the task is cancelled, then flushes any remaining calls.
     package func run() async {
         await traffic.run(
             directory: node.directory,

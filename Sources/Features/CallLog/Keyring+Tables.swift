@@ -1,21 +1,25 @@
 import Basics
 import Storage
 
-/// Traffic is stored as encrypted tables: lines of fields, with a tab after each.
+/// Traffic is stored as encrypted tables, with one row per line and a tab after each field.
 ///
-/// Other versions read these tables, so a new field goes at the end of its line, and a reader ignores the fields that
-/// it does not know.
+/// The format must stay compatible with other wxkeeper versions. Add new fields at the end of a row, and ignore unknown
+/// fields when reading.
 extension Keyring {
     private static let idBytes = 8
     private static let tab = UInt8(ascii: "\t")
     private static let newline = UInt8(ascii: "\n")
 
-    /// Derives an opaque storage id from the fields, which is the same on every node.
+    /// Derives an opaque storage id from the fields.
+    ///
+    /// Every node derives the same id.
     func id(of fields: [String]) -> String {
         hmac(fields.joined(separator: "\t").utf8).prefix(Self.idBytes).hex
     }
 
-    /// Encrypts a table to Base64, whose fields must not contain a tab or a newline.
+    /// Encrypts a table and encodes it as Base64.
+    ///
+    /// Fields must not contain tabs or newlines.
     func encryptTable(_ lines: [[String]], context: String) -> String {
         var plain: [UInt8] = []
         for fields in lines {

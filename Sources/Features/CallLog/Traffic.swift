@@ -70,17 +70,21 @@ package final class Traffic: Sendable {
         await store.close()
     }
 
-    /// Returns the cluster's most recent calls, possibly without those of the last two seconds.
+    /// Returns the cluster's most recent calls.
+    ///
+    /// Calls from the last two seconds may be missing.
     package func recentCalls() async throws(StoreError) -> RecentCalls {
         try await callReader.read()
     }
 
-    /// Returns the cluster's usage on a day, which is empty outside the retention period.
+    /// Returns the cluster's usage for a day.
+    ///
+    /// The result is empty if the day is outside the retention period.
     package func usage(on day: BeijingDay) async throws(StoreError) -> DayUsage {
         try await usageReader.read(day)
     }
 
-    /// Returns where in the cluster the keys with these digests were last used, newest first.
+    /// Returns the addresses that recently used each key on any node, newest first.
     ///
     /// An unused key has no entry. A new address appears within two seconds, but the time for a known address may lag
     /// by ten seconds.

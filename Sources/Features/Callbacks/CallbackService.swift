@@ -7,7 +7,7 @@ package import KeeperNode
 package import Logging
 import ServiceLifecycle
 
-/// Callbacks as the wiring sees them: their routes, their metrics and their background work.
+/// Provides the routes, metrics and background tasks for callbacks.
 package struct CallbackService: Service {
     private static let gracePeriod = Duration.seconds(5)
 
@@ -41,9 +41,9 @@ package struct CallbackService: Service {
         ]
     }
 
-    /// Delivers events and posts their alarms.
+    /// Delivers events and raises alarms.
     ///
-    /// At a graceful shutdown, it lets the deliveries in progress end first.
+    /// On graceful shutdown, it waits for in-flight deliveries to finish.
     package func run() async throws {
         await withDiscardingTaskGroup { group in
             group.addTask { await broker.run(role: { role }, alarms: node.alarmBoard) }
@@ -63,7 +63,7 @@ package struct CallbackService: Service {
 extension CallbackService: MetricsSource {
     private static let maxSubscribers = 200
 
-    /// Every node reports the backlog of the whole cluster, and the size of its own outbox.
+    /// Adds the cluster-wide backlog and this node's outbox size and counters.
     package func addMetrics(to metrics: inout MetricsText) {
         metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", receiver.counts)
         metrics.add(

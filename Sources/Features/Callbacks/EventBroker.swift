@@ -10,17 +10,19 @@ package import Storage
 import Synchronization
 import Threads
 
-/// Takes WeChat's pushes to the subscribers: stored first, and delivered at least once.
+/// Stores pushes from WeChat and delivers them to subscribers at least once.
 ///
-/// Any node stores pushes, asks the replying subscriber and serves pull subscribers. `EventStore` explains where events
-/// are kept, and `Dispatcher` which node delivers them.
+/// Any node can store pushes, request replies and serve pull subscribers. See `EventStore` for where events are kept,
+/// and `Dispatcher` for which node delivers them.
 package final class EventBroker: Sendable {
-    /// What the broker needs to know about its node.
+    /// The node state that the broker depends on.
     package struct Role: Sendable {
-        /// Nil while there is none.
+        /// Nil if there is no leader.
         let leader: NodeName?
         let isDraining: Bool
-        /// Whether Redis works for the tokens, which have their own alarm if it does not.
+        /// Whether the token store is working.
+        ///
+        /// An outage there raises its own alarm.
         let isStoreWorking: Bool
 
         package init(leader: NodeName?, isDraining: Bool, isStoreWorking: Bool) {
@@ -36,7 +38,7 @@ package final class EventBroker: Sendable {
         package let receivedAt: Date
         package let type: String
         package let message: [UInt8]
-        /// Only if that was asked for.
+        /// Nil unless the client requested signed pushes.
         package let push: OutgoingPush?
     }
 
@@ -44,7 +46,7 @@ package final class EventBroker: Sendable {
         case accepted(PassiveReply)
         case duplicate
         case reusedSignature
-        /// It could not be stored, or the only subscriber that may respond has failed.
+        /// The push could not be stored, or its `replies: only` subscriber failed.
         case unanswered
     }
 
@@ -63,19 +65,25 @@ package final class EventBroker: Sendable {
     private let monitor: BacklogMonitor
     private let sender: PushSender
     private let dispatcher: Dispatcher
-    /// Requests for a reply and their settlements, which go on after WeChat has had its response.
+    /// Background jobs that request replies and record the results.
+    ///
+    /// They may outlive WeChat's request.
     private let jobs = AsyncStream<Job>.makeStream()
-    /// Bounds the requests, so a push that gets no slot gets no reply.
+    /// Limits concurrent reply requests.
+    ///
+    /// If no slot is free, the push gets no reply.
     private let jobSlots: Slots
     private let rejections = Mutex(RejectionWatch())
     private let waitingFetchCount = Atomic(0)
     private let hasOutbox: Atomic<Bool>
 
-    /// Prepares a broker, which stores pushes at once and does everything else once it runs.
+    /// Creates a broker.
+    ///
+    /// It can store pushes immediately, but delivers nothing until `run` is called.
     /// - Parameters:
     ///   - folder: Where the outbox is kept.
     ///   - queue: Nil on a single node.
-    ///   - keyring: Its secondary secrets are those that the outbox's events may have been encrypted with.
+    ///   - keyring: Encrypts events. Its secondary secrets are used to decrypt older events in the outbox.
     ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
     package init(
         directory: CurrentDirectory,
@@ -91,7 +99,7 @@ package final class EventBroker: Sendable {
         self.logger = logger
         node = settings.id
         hasOutbox = Atomic(outbox.exists)
-        // The key does not depend on the cluster's name, so a backlog survives a change of it.
+        // Derive the key without the cluster's name, so that the backlog survives a rename.
         let keyring = keyring.derived(for: "events")
         self.keyring = keyring
         store = EventStore(outbox: outbox, shared: queue, keyring: keyring, directory: directory)
@@ -111,7 +119,7 @@ package final class EventBroker: Sendable {
         )
     }
 
-    /// Delivers and watches until the task is cancelled, and then closes the stores.
+    /// Delivers events and monitors the backlog until the task is cancelled, and then closes the stores.
     ///
     /// A node that has never had a subscriber touches neither Redis nor the disk.
     package func run(role: @escaping @Sendable () -> Role, alarms board: AlarmBoard) async {
@@ -143,9 +151,9 @@ package final class EventBroker: Sendable {
         await store.shared?.close()
     }
 
-    /// Prepares for the end of `run`: lets the deliveries under way end, and hands what it can to Redis.
+    /// Prepares for shutdown by offering pending events to Redis and waiting for in-flight deliveries.
     ///
-    /// A delivery that takes longer than `timeout` is cut off, and made again later.
+    /// Deliveries that outlast `timeout` are aborted and retried later.
     package func finish(within timeout: Duration) async {
         dispatcher.stop()
         guard isInUse else { return }
@@ -162,16 +170,19 @@ package final class EventBroker: Sendable {
         }
     }
 
-    /// The leader delivers from Redis, which keeps the order.
+    /// Whether this node should deliver events from Redis.
     ///
-    /// If there is none, or it cannot use the queue, all nodes do. Claims are atomic, so that costs only the order.
+    /// Normally only the leader does, to preserve order. If there is no leader or it cannot use the queue, every node
+    /// delivers. Claims are atomic, so this only affects ordering.
     private func isOnDuty(as role: Role) -> Bool {
         guard !role.isDraining else { return false }
         guard let leader = role.leader else { return true }
         return leader == node || overview.isSilent(leader)
     }
 
-    /// What the last subscriber has left behind still has to be shown, and to expire.
+    /// Whether this node has ever had a subscriber.
+    ///
+    /// Events must still be reported and expired after the last subscriber is removed.
     private var isInUse: Bool {
         if !directory.value.subscribers.isEmpty {
             hasOutbox.store(true, ordering: .relaxed)
@@ -181,11 +192,11 @@ package final class EventBroker: Sendable {
 
     // MARK: Pushes
 
-    /// Stores a push, and asks the replying subscriber.
+    /// Stores a push, and requests a reply if a subscriber is configured to send one.
     func accept(_ push: IncomingPush, arrivedAt start: ContinuousClock.Instant) async -> Acceptance {
         guard push.app.callback?.subscribers.isEmpty == false else { return .accepted(.nothing) }
 
-        // Without a slot, the event is not claimed, and so waits in the replier's queue like any other.
+        // If no slot is free, leave the event unclaimed so that it is delivered from the queue as usual.
         let slot = push.replier.flatMap { jobSlots.take(for: $0.id.queueName) }
         var arrival = keyring.encrypt(push, receivedAt: .now)
         arrival.replier = slot == nil ? nil : push.replier?.id
@@ -227,13 +238,13 @@ package final class EventBroker: Sendable {
     private struct ReplyRequest {
         let push: IncomingPush
         let arrival: Arrival
-        /// Nil if the replier has too many requests under way.
+        /// Nil if the replier has too many requests in flight.
         let slot: Slots.Slot?
     }
 
-    /// Nil if the subscriber fails or is late.
+    /// Requests a reply, and returns nil if the subscriber fails or misses the deadline.
     ///
-    /// The delivery then goes on, so that a slow one gets the event only once.
+    /// The delivery continues past the deadline, so that a slow subscriber does not get the event twice.
     private func ask(
         _ replier: Subscriber,
         _ request: ReplyRequest,
@@ -266,7 +277,7 @@ package final class EventBroker: Sendable {
                 )
             }
             if let event = request.arrival.events.first(where: { $0.subscriber == replier.id }) {
-                // A separate job frees the slot and the push, which should not wait for the disk or Redis.
+                // Settle in a separate job, so that we do not hold the slot and the push while waiting for storage.
                 let isDelivered = failure?.isReplyFailure ?? true
                 jobs.continuation.yield { await store.settle(event, isDelivered: isDelivered) }
             }
@@ -276,7 +287,9 @@ package final class EventBroker: Sendable {
 
     // MARK: Pull subscribers
 
-    /// Claims events for a minute, and waits for the first for as long as `keepsWaiting`.
+    /// Claims events for one minute.
+    ///
+    /// If none are due, this polls until one arrives or `keepsWaiting` returns false.
     package func fetch(
         for subscriber: Subscriber,
         of app: App,
@@ -313,9 +326,9 @@ package final class EventBroker: Sendable {
 
     private var hasWaitingFetches: Bool { waitingFetchCount.load(ordering: .relaxed) > 0 }
 
-    /// Neither new nor unacknowledged events may starve the others.
+    /// Claims either new or unacknowledged events first, so that neither kind is starved.
     ///
-    /// Successive requests reach different nodes, so chance decides which come first.
+    /// The choice is random rather than alternating, because successive requests may reach different nodes.
     private func claimForClient(from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
         let first: Claim.Kind = Bool.random() ? .new : .retries
         let claim = Claim(limit: Self.maxFetchCount, duration: Claim.clientDuration, first: first)
@@ -324,13 +337,15 @@ package final class EventBroker: Sendable {
 
     // MARK: Operators
 
-    /// How many attempts this node has made, by their outcome.
+    /// The number of delivery attempts on this node, by outcome.
     package var deliveryCounts: [String: Int] { sender.counts }
 
-    /// About a second old.
+    /// The latest overview, refreshed every second.
     package var overview: InboxOverview { monitor.overview }
 
-    /// The last hundred events, newest first: the cluster's, or without Redis this node's.
+    /// Returns the cluster's last 100 events, newest first.
+    ///
+    /// Falls back to this node's events if Redis is unavailable.
     package func recentEvents() async -> [EventNote] {
         guard isInUse else { return [] }
         var notes = try? await store.acceptingQueue?.recentNotes()
@@ -340,7 +355,7 @@ package final class EventBroker: Sendable {
         return notes?.compactMap(keyring.decryptNote) ?? []
     }
 
-    /// Makes a subscriber's events due: those on this node's disk, and those in Redis.
+    /// Schedules an immediate retry for a subscriber's events, both on this node's disk and in Redis.
     package func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
         try await store.outbox.retryNow([subscriber])
         try await store.shared?.retryNow(subscriber)
@@ -376,7 +391,7 @@ package final class EventBroker: Sendable {
         }
         own += rejections.withLock { $0.alarms(on: node, at: .now) }
 
-        // Without Redis, the leader does not know about this node's events.
+        // If Redis is unavailable, the leader cannot see this node's events, so report these alarms ourselves.
         let eventAlarms = overview.eventAlarms(in: directory.value, at: .now)
         guard overview.redisError == nil else { return AlarmBoard.Alarms(own: own + eventAlarms) }
         return AlarmBoard.Alarms(own: own, shared: eventAlarms)

@@ -5,7 +5,7 @@ import KeeperConfiguration
 package import KeeperNode
 package import TokenAPI
 
-/// The routes of the console.
+/// The console's routes.
 package enum ConsoleRoutes {
     /// The console's files, its login, and the status and history that it displays.
     package static func all(node: any NodeAPI, tokens: Tokens, resources: ServerResources) -> [Route] {

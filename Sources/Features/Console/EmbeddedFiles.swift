@@ -22,7 +22,9 @@ enum EmbeddedFiles {
         return response
     }
 
-    /// Returns the JavaScript module at a request's path, or throws 404 if it is unknown or of another version.
+    /// Returns the JavaScript module at a path.
+    ///
+    /// - Throws: 404 if the module is unknown or belongs to a different version.
     static func module(at path: String) throws(APIError) -> Response {
         guard let module = modules.first(where: { path == "/console/\(version)/\($0.key)" }) else {
             throw APIError(.notFound, .unknownPath(suggestion: nil))
@@ -32,7 +34,9 @@ enum EmbeddedFiles {
         return response
     }
 
-    /// A hash of all modules, which is part of their URLs so that a browser never mixes two releases.
+    /// A hash of all modules.
+    ///
+    /// It is included in their URLs so that a browser never mixes two releases.
     private static let version = Crypto.sha256(modules.flatMap(\.value)).prefix(8).hex
 
     private static let htmlAroundNonces: [ArraySlice<UInt8>] = PackageResources.page_html

@@ -16,7 +16,7 @@ import WeChatAPI
 /// `WeChatPath` decides what a call needs: the app's token (`TokenCalls`), its AppSecret (`Logins`) or nothing
 /// (`KeylessCalls`). The gateway shares no threads, connections or limits with token fetches.
 package final class Gateway: Sendable {
-    /// How long a shutdown goes on after the last call, for the responses that are still on their way.
+    /// How long shutdown waits after the last call, so that responses in transit can reach their callers.
     private static let quietTime = Duration.seconds(2)
 
     private let clientSlots: Slots
@@ -34,9 +34,9 @@ package final class Gateway: Sendable {
     private let directory: CurrentDirectory
     private let reservedPrefixes: [String]
 
-    /// Prepares a gateway for the `wechat` section of the configuration.
+    /// Creates a gateway from the `wechat` section of the configuration.
     ///
-    /// - Parameter ownPaths: The paths of our own API. A request below one of them is misspelled, and is not a call.
+    /// - Parameter ownPaths: Our own API paths. Unknown paths under them are treated as typos and not forwarded.
     package init(
         tokens: Tokens,
         callers: Callers,
@@ -117,9 +117,10 @@ package final class Gateway: Sendable {
         return response
     }
 
-    /// Returns when a shutdown has waited enough: shortly after the last gateway call, or else after `gatewayDrain`.
+    /// Waits for in-flight calls to finish during shutdown, for at most `gatewayDrain`.
     ///
-    /// By then the gateway has given up on a silent WeChat. Other slow callers must not keep the process alive.
+    /// That is long enough for an unanswered call to time out. The limit stops slow callers from keeping the process
+    /// alive.
     package func waitForCalls() async throws {
         let deadline = ContinuousClock.now + directory.value.configuration.wechat.gatewayDrain
         var lastCall = ContinuousClock.now
@@ -161,7 +162,9 @@ package final class Gateway: Sendable {
         }
     }
 
-    /// Whether to log a forbidden call individually, which we do until its client exceeds a rate limit.
+    /// Whether to log a forbidden call individually.
+    ///
+    /// These log lines are rate-limited per client.
     private func shouldLog(_ failure: APIError, _ directory: Directory) -> Bool {
         guard failure.status == .forbidden, let id = failure.client, let client = directory.client(id: id) else {
             return false
@@ -189,7 +192,7 @@ extension Gateway: MetricsSource {
         }
         metrics.add("gateway_calls_total", "Calls forwarded to WeChat, including retries.", samples: calls)
 
-        // The series of the calls carry only appids, so `app_info` gives dashboards the names.
+        // The call metrics are labelled by appid, so dashboards look up app names in `app_info`.
         let directory = directory.value
         let calledApps = Set(callCounts.keys.map(\.app)).sorted().compactMap(directory.app(id:))
         let apps = metrics.includesAllApps ? directory.configuration.apps : calledApps

@@ -5,12 +5,14 @@ import HummingbirdCore
 import KeeperConfiguration
 import Localization
 
-/// Handles calls that carry no client key: those with a user's token, and those to a group robot.
+/// Handles calls that carry no client key because they use a user's token or a group robot's key.
 ///
 /// An SDK that points at this node sends these calls here too. To avoid being an open relay, we forward them only from
 /// the addresses of known clients. Other callers are redirected to WeChat, since these calls need nothing from us.
 struct KeylessCalls: Sendable {
-    /// The limit per address, which only stops runaway loops: one web server sends these calls for all of its users.
+    /// The rate limit per address.
+    ///
+    /// It is only meant to stop runaway loops, because one web server sends these calls for all of its users.
     static let maxCallsPerSecond = 10_000
     private static let rateWindow = Duration.seconds(1)
 

@@ -4,32 +4,35 @@ import KeeperCore
 import KeeperNode
 import TokenAPI
 
-/// What the gateway needs of the node's tokens.
+/// Token operations used by the gateway.
 extension Tokens {
     private static let maxFetchWait = Duration.seconds(5)
     private static let fetchPollInterval = Duration.milliseconds(50)
 
-    /// The app's token.
+    /// Returns the app's token, or throws if there is none.
     ///
-    /// It waits a few seconds for one that is being fetched, and throws if there is none.
+    /// If the token is still being fetched, this waits a few seconds for it.
     func token(of app: App) async throws(APIError) -> Credential {
         let deadline = ContinuousClock.now + Self.maxFetchWait
-        // A token that is missing without a reason is being fetched right now.
+        // If the token is missing but no failure is recorded, a fetch is in progress.
         while case .missing(nil, _) = node.read(CredentialID(app.id)), .now < deadline, !Task.isCancelled {
             try? await Task.sleep(for: Self.fetchPollInterval)
         }
         return try reading(of: app).credential
     }
 
-    /// Reports that WeChat has rejected a token, and returns another if there is one afterwards.
+    /// Reports that WeChat rejected a token, and returns a replacement if one is available.
     func replacement(for rejected: Credential, of app: App, client: Client, from requester: Requester) async -> Token? {
         if let token = token(of: app, otherThan: rejected.token) { return token }
-        // Not counted against `limits.reports`: the refusal is WeChat's, and the leader asks once for all.
+        // This does not count against `limits.reports`, because the rejection came from WeChat and the leader coalesces
+        // reports.
         _ = try? await refresh(app, because: .report(rejected.fingerprint), for: client, from: requester)
         return token(of: app, otherThan: rejected.token)
     }
 
-    /// Raises the alarm that WeChat rejects this node's address for the app, or clears it with nil.
+    /// Raises an alarm because WeChat rejected this node's IP address for the app.
+    ///
+    /// Pass nil to clear the alarm.
     func recordAddressRejection(_ failure: FetchFailure?, of app: AppID) {
         node.recordAddressRejection(failure, app: app)
     }

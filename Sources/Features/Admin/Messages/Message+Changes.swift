@@ -28,14 +28,17 @@ extension Message {
         )
     )
 
-    /// The name is not quoted, because it may be a key in the wrong place.
+    /// Omits the name, in case the caller pasted a key there by mistake.
     package static func noSuchItem(like item: Inventory.Item) -> Message {
         guard case .client = item else { return .appNotFound }
         return Message(
             code: "no-such-client",
             severity: .info,
             summary: Localized(en: "there is no client with this id", zh: "没有这个客户端"),
-            advice: Localized(en: "run wxkeeper client list to see the ids", zh: "可以用 wxkeeper client list 查看客户端 id")
+            advice: Localized(
+                en: "run `wxkeeper client list` to see the ids",
+                zh: "可以用 `wxkeeper client list` 查看客户端 id"
+            )
         )
     }
 
@@ -113,7 +116,7 @@ extension Message {
         )
     }
 
-    /// The advice of the cause is left out, because it is for a secret that is already in use.
+    /// Omits the cause's advice, which assumes that the secret is already in use.
     package static func newSecretRejected(cause: Message) -> Localized {
         Localized(
             en: "\(cause); check the appid, and copy the secret again from WeChat's console",

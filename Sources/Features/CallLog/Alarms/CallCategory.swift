@@ -1,11 +1,11 @@
-/// What a call says about the health of its app.
+/// Classifies a call's result for the purpose of raising alarms.
 enum CallCategory {
     case success
-    /// The call failed only because of the user that it was about, so the app itself works.
+    /// The failure is specific to one user and does not indicate a problem with the app.
     case userError
     /// The path's quota is used up until the day ends or an operator resets it.
     case quotaExceeded
-    /// The path was called too often in this minute or hour.
+    /// The path's per-minute or hourly rate limit was exceeded.
     case rateLimited
     case failure
 
@@ -14,7 +14,7 @@ enum CallCategory {
         40_003, 46_004,  // No such user.
         43_004, 43_019, 50_005,  // The user does not follow the account, or is on its blacklist.
         43_101, 43_108,  // The user has not agreed to the message, or is being sent another one.
-        45_015, 45_047,  // The user has not written for too long, or has had enough replies.
+        45_015, 45_047,  // The user has been inactive too long, or the reply limit was reached.
         40_029, 40_163, 40_226, 42_003,  // The login code is wrong, used, blocked or expired.
         61_010, 87_009, 87_014,  // The user has not visited lately, has an old session, or has posted risky content.
     ]
@@ -22,7 +22,7 @@ enum CallCategory {
     private static let weComUserErrcodes: Set = [
         40_003, 40_029, 40_096, 43_004, 46_004, 60_111, 81_013, 84_061, 95_001, 95_002,
     ]
-    /// Its limit of 100 a minute is for each user.
+    /// This path is limited to 100 calls a minute per user, rather than per app.
     private static let loginPath = "/sns/jscode2session"
 
     init(of call: CallRecord, isWeCom: Bool) {
@@ -40,7 +40,7 @@ enum CallCategory {
             switch errcode {
             case 45_009 where isWeCom: .rateLimited
             case 45_009: .quotaExceeded
-            // The quota of mass messages.
+            // The mass messaging quota.
             case 45_028 where !isWeCom: .quotaExceeded
             case 45_011 where call.path == Self.loginPath: .userError
             case 45_011: .rateLimited

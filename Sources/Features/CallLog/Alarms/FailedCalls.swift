@@ -1,7 +1,7 @@
 package import KeeperCore
 import Localization
 
-/// The calls through the gateway that an alarm is about.
+/// The failed gateway calls that triggered an alarm.
 package struct FailedCalls: Hashable, Sendable {
     /// One client's share of the failed calls.
     package struct Share: Hashable, Sendable {
@@ -16,23 +16,25 @@ package struct FailedCalls: Hashable, Sendable {
         }
     }
 
-    /// Why a call has failed.
+    /// The reason a call failed.
     package enum Cause: Hashable, Sendable {
         case errcode(Int)
         /// WeChat responded with an HTTP error.
         case status(Int)
-        /// The node rejected the call, could not send it or got no response, and `code` is that error's `Message.code`.
+        /// The node rejected the call, could not send it or got no response.
+        ///
+        /// `code` is the error's `Message.code`.
         case own(code: String)
     }
 
-    /// How many clients an alarm names.
+    /// The maximum number of clients listed in an alarm.
     package static let maxClients = 3
 
     package let app: AppID
-    /// The path and the cause of most of the failures.
+    /// The most common combination of path and cause among the failures.
     package let path: String
     package let cause: Cause
-    /// What the cause means, if that is known.
+    /// An explanation of the cause, if one is available.
     var explanation: Localized?
     /// The clients with the largest shares, in descending order.
     package var clients: [Share]

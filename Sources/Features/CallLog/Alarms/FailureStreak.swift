@@ -4,7 +4,7 @@ import FoundationEssentials
 import KeeperCore
 import Localization
 
-/// Tracks one app's calls, starting at a failure and for as long as most of them fail.
+/// Tracks a period in which most of an app's calls fail.
 struct FailureStreak {
     private struct Counts {
         var calls = 0
@@ -48,7 +48,9 @@ struct FailureStreak {
         let cause: FailedCalls.Cause
     }
 
-    /// How long calls must have been failing, and how far back they are counted.
+    /// The length of the sliding window.
+    ///
+    /// A streak must also last this long to raise an alarm.
     private static let window = Duration.seconds(300)
     private static let sliceMilliseconds = 30_000
     /// The minimum number of failures in the window for an alarm.

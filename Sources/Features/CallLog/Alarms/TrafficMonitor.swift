@@ -4,18 +4,20 @@ import FoundationEssentials
 import KeeperCore
 import Storage
 
-/// Feeds the `TrafficWatch` with this node's calls, and with those of other nodes that have reached the store.
+/// Feeds calls to the `TrafficWatch`.
+///
+/// This node's calls are passed in directly. Calls on other nodes are read from the store.
 struct TrafficMonitor {
     /// How long writes must fail before the node assumes that the leader cannot see its calls.
     private static let gracePeriod = Duration.seconds(30)
-    /// How often the clients of a quota are looked up again.
+    /// How often to refresh the list of each quota's heaviest users.
     private static let clientsPeriod = Duration.seconds(5)
 
     private let node: NodeName
     private let usageReader: UsageReader
     private var tail: LogTail
     private var watch = TrafficWatch()
-    /// The clients that used up each quota that has an alarm.
+    /// The heaviest users of each exceeded quota.
     private var clients: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
     private var clientsFoundAt = ContinuousClock.now
     private var writeErrors = Debouncer(delay: gracePeriod)
@@ -30,11 +32,11 @@ struct TrafficMonitor {
     ///
     /// - Parameters:
     ///   - own: The summaries that this node has just tried to write.
-    ///   - ownUsage: What this node has counted today.
-    ///   - writeError: Why its writes fail, if they do.
+    ///   - ownUsage: This node's usage counts for today.
+    ///   - writeError: The error from the last write, if it failed.
     ///   - isStoreWorking: Whether the store works for the rest of the node.
     ///   - now: The time of this check.
-    ///   - isWeCom: Whether an app is WeCom's, where errcodes have other meanings.
+    ///   - isWeCom: Returns whether an app is a WeCom app. WeCom's errcodes differ from WeChat's.
     mutating func alarms(
         adding own: [CallRecord],
         ownUsage: DayUsage,
@@ -49,7 +51,7 @@ struct TrafficMonitor {
         await findClientsIfDue(isStoreReadable: isReadable, own: ownUsage)
 
         let alarms = watch.alarms(at: .now) { [clients] in clients[$0, default: []] }
-        // An outage of the whole store has an alarm already, so that time does not count.
+        // Ignore write errors while the whole store is down, because that raises its own alarm.
         let unexplainedError = isStoreWorking ? writeError : nil
         guard let error = writeErrors.debounce(unexplainedError, at: now) else {
             return AlarmBoard.Alarms(shared: alarms)
@@ -67,7 +69,9 @@ struct TrafficMonitor {
         return true
     }
 
-    /// If the cluster's usage cannot be read, its last known value is better than this node's own.
+    /// Refreshes the list of each quota's heaviest users.
+    ///
+    /// If the cluster's usage cannot be read, this keeps the previous list or falls back to local counts.
     private mutating func findClientsIfDue(isStoreReadable: Bool, own: DayUsage) async {
         let quotas = watch.quotas
         clients = clients.filter { quotas.contains($0.key) }

@@ -3,9 +3,9 @@ import Basics
 import FoundationEssentials
 import KeeperCore
 
-/// Derives the alarms about calls from their summaries.
+/// Derives alarms from call summaries.
 ///
-/// Every node reads the summaries of all nodes, so they all compute the same alarms and only the leader sends them.
+/// Every node reads all summaries and computes the same alarms, so only the leader needs to send them.
 struct TrafficWatch {
     /// Quotas are per app and path.
     struct Quota: Hashable {
@@ -19,14 +19,16 @@ struct TrafficWatch {
         let isDaily: Bool
     }
 
-    /// How long the alarm about a per-minute limit lasts after a rejection, since that limit resets every minute.
+    /// How long a rate limit alarm stays active after a rejection.
     ///
-    /// An alarm is sent to the webhook after a minute, ignoring short gaps. So this one is sent if calls are rejected
-    /// minute after minute, but not after a single burst.
+    /// Alarms are sent to the webhook after a minute, ignoring short gaps. This duration is slightly shorter, so
+    /// sustained rejections trigger the webhook but a single burst does not.
     private static let rateLimitAlarmDuration = Duration.seconds(50)
-    /// Bounds the quotas and the apps that are watched at once.
+    /// The maximum number of quotas or apps to track at once.
     private static let maxWatched = 1000
-    /// The limit for each kind of alarm, above which only the oldest are raised.
+    /// The maximum number of alarms of each kind.
+    ///
+    /// The oldest take priority.
     private static let maxAlarms = 100
 
     private var rejections: [Quota: Rejection] = [:]
@@ -39,13 +41,14 @@ struct TrafficWatch {
 
     /// Processes summaries in the order that they were written, skipping duplicates.
     mutating func observe(_ summaries: [CallRecord], at now: Date, isWeCom: (AppID) -> Bool) {
-        // These are in the future only after our clock was set back, and would hide all calls until it has caught up.
+        // Drop future timestamps, which appear if our clock is set back. They would make new calls look like
+        // duplicates.
         seenUntil = seenUntil.filter { $0.value <= now }
         let seenBefore = seenUntil
         var latest: Date?
         for call in summaries {
             if let seen = seenBefore[call.node], call.at <= seen { continue }
-            // A clock that is ahead for a while must not hide what its node reports afterwards.
+            // Clamp to `now`, so that we do not skip a node's later calls if its clock was briefly ahead.
             seenUntil[call.node] = min(max(seenUntil[call.node] ?? call.at, call.at), now)
             let app = AppID(call.app)
             observe(call, of: app, as: CallCategory(of: call, isWeCom: isWeCom(app)))
@@ -76,7 +79,9 @@ struct TrafficWatch {
         return quotaAlarms + failureAlarms.prefix(Self.maxAlarms)
     }
 
-    /// A call that was rejected for a quota has its own alarm, and counts as neither a success nor a failure.
+    /// Updates the app's failure streak or quota state.
+    ///
+    /// Quota errors have their own alarm, so they do not affect the streak.
     private mutating func observe(_ call: CallRecord, of app: AppID, as category: CallCategory) {
         let quota = Quota(app: app, path: call.path)
         switch category {

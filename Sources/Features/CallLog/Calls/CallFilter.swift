@@ -1,6 +1,8 @@
 import Basics
 
-/// A filter for the call log, which matches calls that meet all of the criteria that are set.
+/// A filter for the call log.
+///
+/// A call must meet every specified criterion to match.
 package struct CallFilter: Sendable {
     private static let maxSearchBytes = 200
 

@@ -13,7 +13,7 @@ package struct CallRecord: Hashable, Sendable {
     package var app: String
     /// The path, with any segments that might be secret masked.
     package var path: String
-    /// The HTTP status that the caller received, followed by the errcode.
+    /// The HTTP status returned to the caller.
     package var status = 200
     package var errcode = 0
     /// WeChat's `rid` or WeCom's `hint`, which is sent only with an error.
@@ -24,11 +24,13 @@ package struct CallRecord: Hashable, Sendable {
     package var error: String?
     /// The `errmsg` that the caller received for that error.
     package var errorMessage: Localized?
-    /// How many calls this entry represents, which is more than one only in a summary.
+    /// The number of calls this entry represents.
+    ///
+    /// Always 1, except in summaries.
     var count = 1
 
     package init(at: Date, client: String, app: String, path: String) {
-        // The store has whole milliseconds, and a record must equal its stored copy.
+        // Use the store's millisecond precision, so that a record equals its stored copy.
         self.at = Date(unixMilliseconds: at.unixMilliseconds)
         self.client = client
         self.app = app

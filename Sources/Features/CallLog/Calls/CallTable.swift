@@ -6,7 +6,7 @@ import Localization
 ///
 /// Calls refer to messages by index, because a message is several times as long as a call and tends to repeat.
 enum CallTable {
-    /// Keeps a batch below `MAX_BATCH_BYTES` in `traffic.lua`, at the cost of any further messages.
+    /// Keeps a batch below `MAX_BATCH_BYTES` in `traffic.lua` by dropping any additional messages.
     private static let maxMessages = 16
     /// A later version may append fields to a message, but it stays shorter than a call.
     private static let fieldsPerMessage = 2..<fieldsPerCall

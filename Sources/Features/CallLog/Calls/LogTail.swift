@@ -6,12 +6,16 @@ struct LogTail {
     /// One page of new calls.
     struct Step {
         var calls: [CallRecord] = []
-        /// Whether the last batch that we read has disappeared, so the next steps start from the beginning of the log.
+        /// Whether the last batch we read has disappeared.
+        ///
+        /// If so, the next step starts from the beginning of the log.
         var hasRestarted = false
         var hasMore = false
     }
 
-    /// The most steps a reader takes before it makes do with what it has (a full log needs about 50).
+    /// The maximum number of pages to read in one pass.
+    ///
+    /// A full log has about 50.
     static let maxSteps = 100
 
     private let log: TrafficLog
@@ -45,6 +49,6 @@ struct LogTail {
 }
 
 extension TrafficLog {
-    /// The context in which its batches are encrypted.
+    /// The encryption context for this log's batches.
     var context: String { "calls \(rawValue)" }
 }

@@ -5,7 +5,9 @@ package struct RecentCalls: Sendable {
     let succeeded: [CallRecord]
     let failed: [CallRecord]
 
-    /// Returns up to `limit` matching calls, newest first, which scans every call if few of them match.
+    /// Returns up to `limit` matching calls, newest first.
+    ///
+    /// In the worst case, this scans the entire log.
     package func newest(_ limit: Int, matching filter: CallFilter) -> [CallRecord] {
         var found: [CallRecord] = []
         for log in filter.onlyFailed ? [failed] : [failed, succeeded] {

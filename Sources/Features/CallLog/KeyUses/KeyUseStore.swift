@@ -2,12 +2,14 @@ import Basics
 import KeeperCore
 import Storage
 
-/// Reads and writes the key uses in the store, by key digest.
+/// Stores when and where each key was last used, indexed by key digest.
 struct KeyUseStore {
     let store: any TrafficStore
     let keyring: Keyring
 
-    /// Returns the uses of each key, with no entry for a key that has never been used.
+    /// Returns the usage records for each key.
+    ///
+    /// Keys that have never been used are omitted.
     func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [KeyUse]] {
         var found: [[UInt8]: [KeyUse]] = [:]
         for chunk in digests.chunks {
@@ -20,9 +22,9 @@ struct KeyUseStore {
         return found
     }
 
-    /// Merges key uses into the store, and removes them from `updates`.
+    /// Merges usage records into the store and removes them from `updates`.
     ///
-    /// If another node updated a key concurrently, that key's uses stay in `updates` for the next attempt.
+    /// If another node updated a key concurrently, its records stay in `updates` for the next attempt.
     func merge(_ updates: inout [[UInt8]: [KeyUse]]) async throws(StoreError) {
         for digests in Array(updates.keys).chunks {
             let ids = digests.map(id)

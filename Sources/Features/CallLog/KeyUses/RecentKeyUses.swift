@@ -1,6 +1,6 @@
 import Basics
 
-/// Detects the first use of a key from an origin, so that the thousands of repeats can skip resolving the address.
+/// Caches where each key was recently used, so that repeat requests can skip resolving the caller's address.
 struct RecentKeyUses {
     /// The key, plus everything that determines the caller's address.
     private struct Origin: Hashable {
@@ -16,7 +16,7 @@ struct RecentKeyUses {
         }
     }
 
-    /// After this long an origin counts as new again, which refreshes the time of its use.
+    /// How often the cache is cleared, so that last-used times stay up to date.
     private static let resetInterval = Duration.seconds(10)
     private static let maxOrigins = 5000
     private static let maxHeaderBytes = 100
@@ -24,7 +24,9 @@ struct RecentKeyUses {
     private var origins: Set<Origin> = []
     private var clearedAt = ContinuousClock.now
 
-    /// Records a visit and returns whether it is new, which is always true for one that cannot be cached.
+    /// Adds an origin to the cache and returns whether it is new.
+    ///
+    /// An origin that cannot be cached is always reported as new.
     mutating func insert(key digest: [UInt8], peer: IPAddress, forwardedFor: String?) -> Bool {
         if let forwardedFor, forwardedFor.utf8.count > Self.maxHeaderBytes || !forwardedFor.isASCII { return true }
         let origin = Origin(digest: digest, peer: peer, forwardedFor: forwardedFor)

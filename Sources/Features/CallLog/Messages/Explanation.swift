@@ -2,9 +2,9 @@ package import Localization
 
 /// What a failure in the call log means, and what to do about it.
 package enum Explanation {
-    /// Explains an errcode of WeChat or WeCom; nil for one that is not common.
+    /// Explains a common WeChat or WeCom errcode, or returns nil for any other code.
     ///
-    /// The meanings are from their lists of return codes, and from the pages of the calls.
+    /// The explanations are based on the official return code lists and API reference.
     package static func of(errcode: Int) -> Localized? {
         switch errcode {
         // General.
@@ -186,7 +186,7 @@ package enum Explanation {
                 zh: "用户关闭了公众号的消息接收；在企业微信里表示应用无权调用该接口"
             )
 
-        // Templates and subscribe messages.
+        // Template and subscription messages.
         case 40_036, 40_037:
             Localized(
                 en: "the template_id is not valid for this app; it may have been deleted or belong to another account",

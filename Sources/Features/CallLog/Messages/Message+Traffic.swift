@@ -5,7 +5,7 @@ import Storage
 
 /// Alarms about the call log, the usage statistics and failing calls.
 extension Alarm {
-    /// WeChat rejects a path because it was called too often: today, or else in this minute or hour.
+    /// A path exceeded WeChat's daily quota or rate limit.
     package static func quotaExceeded(_ calls: FailedCalls, isDaily: Bool) -> Alarm {
         let message: Message = isDaily ? .quotaExceeded(by: calls) : .calledTooOften(by: calls)
         var alarm = Alarm(message, about: CredentialID(calls.app), name: calls.path, isUrgent: isDaily)
@@ -13,12 +13,12 @@ extension Alarm {
         return alarm
     }
 
-    /// Most calls of an app have already failed for five minutes.
+    /// Most of an app's calls have been failing for five minutes.
     package static func callsFailing(_ calls: FailedCalls, percent: Int) -> Alarm {
         Alarm(.callsFailing(calls, percent: percent), about: CredentialID(calls.app), isUrgent: true)
     }
 
-    /// The store rejects the call log and the usage.
+    /// The node cannot write calls or usage counts to the store.
     package static func callLogFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
         var alarm = Alarm(.callLogFailing(on: node, because: error))
         alarm.isLogged = false
@@ -92,18 +92,18 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    review the failed calls in the console or with wxkeeper calls --failed --appid \(calls.app)\
+                    review the failed calls in the console or with `wxkeeper calls --failed --appid \(calls.app)`\
                     \(optional: explanation, prefix: "; cause: ")
                     """,
                 zh: """
-                    请在控制台的调用记录里查看失败的调用，或者执行 wxkeeper calls --failed --appid \(calls.app)\
+                    请在控制台的调用记录里查看失败的调用，或者执行 `wxkeeper calls --failed --appid \(calls.app)`\
                     \(optional: explanation, prefix: "。错误含义：")
                     """
             )
         ).about(calls)
     }
 
-    /// Pass nil for `node` in that node's own log.
+    /// Pass nil for `node` when writing to the local log.
     package static func callLogFailing(on node: NodeName?, because error: StoreError) -> Message {
         let cause = error.message(for: feature)
         return Message(

@@ -3,7 +3,9 @@ import HTTPServer
 import KeeperCore
 
 extension TrafficRecorder: RequestObserver {
-    /// Notes where the request's key is used, if it has shown one that was accepted or has ended.
+    /// Records the address that the request's key was used from.
+    ///
+    /// Does nothing unless the key was accepted or was recognized as expired.
     func recordKeyUse(of requester: Requester) {
         guard let digest = requester.attribution.details.keyDigest else { return }
         recordUse(ofKey: digest, peer: requester.connection.peerAddress, forwardedFor: requester.forwardedFor) {
@@ -11,9 +13,9 @@ extension TrafficRecorder: RequestObserver {
         }
     }
 
-    /// Counts a read in the usage, unless it is a stranger's.
+    /// Adds a read to the usage counts, unless the request is unauthenticated.
     ///
-    /// A ticket that is read with the app's real token has an app, but no client.
+    /// A ticket request that uses the app's real token has an app but no client.
     func recordRead(at path: String, by requester: Requester, hasFailed: Bool) {
         let details = requester.attribution.details
         guard details.client != nil || details.app != nil else { return }

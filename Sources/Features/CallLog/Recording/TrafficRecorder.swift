@@ -27,9 +27,13 @@ package final class TrafficRecorder: Sendable {
         package var usage = 0
     }
 
-    /// More distinct rows than a node can see in a second, beyond which requests go to their client's overflow row.
+    /// The maximum number of distinct rows to buffer, far more than a node normally sees in a second.
+    ///
+    /// Further requests are counted in their client's overflow row.
     private static let maxUsageKeys = 20_000
-    /// How many of the oldest calls are dropped at once from a full buffer, since the log would evict them anyway.
+    /// The number of old calls to drop when the buffer is full.
+    ///
+    /// The log would evict them anyway.
     private static let evictionBatchSize = 1000
 
     let currentLosses = Mutex(Losses())
@@ -39,7 +43,9 @@ package final class TrafficRecorder: Sendable {
     private let buffer = Mutex(Buffer())
     private let recentKeyUses = Mutex(RecentKeyUses())
 
-    /// Creates a recorder that also logs a line for each call to `callLogger`, if there is one.
+    /// Creates a recorder.
+    ///
+    /// If `callLogger` is set, each call is also logged to it.
     init(node: NodeName, callLogger: Logger?) {
         self.node = node.rawValue
         self.callLogger = callLogger
@@ -47,7 +53,9 @@ package final class TrafficRecorder: Sendable {
 
     package var losses: Losses { currentLosses.withLock { $0 } }
 
-    /// Counts a request that the node served itself, which does not appear in the call log.
+    /// Counts a request that the node served itself.
+    ///
+    /// These requests do not appear in the call log.
     package func recordRead(_ key: UsageKey, hasFailed: Bool, at now: Date = .now) {
         let counts = UsageCounts(calls: 1, failed: hasFailed ? 1 : 0, reads: 1)
         buffer.withLock { Self.add(counts, to: key, in: &$0.usage[BeijingDay.Hour(of: now), default: [:]]) }

@@ -8,8 +8,8 @@ import Synchronization
 /// Writes the recorder's data to the store.
 ///
 /// Counts and calls are sent at most once. After an error we cannot know whether they arrived, so they are dropped
-/// along with the rest of that round. The store may therefore miss some, but never has duplicates. Key uses are safe
-/// to write twice, so they are kept for the next round.
+/// along with the rest of that round. The store may therefore miss some, but never has duplicates. Key usage records
+/// are safe to write twice, so they are kept for the next round.
 struct TrafficWriter {
     /// Nil if the last write succeeded.
     private(set) var lastError: StoreError?
@@ -42,7 +42,7 @@ struct TrafficWriter {
         hasTried = false
         failure = nil
 
-        // Write the usage first. A node that sees a quota error in the summaries looks there for who used up the quota.
+        // Write the usage first. When another node sees a quota error, it needs the usage to identify the client.
         var losses = TrafficRecorder.Losses()
         for (hour, counts) in buffer.usage.sorted(by: { $0.key.day.number < $1.key.day.number }) {
             losses.usage += await write(counts, of: hour)
@@ -103,7 +103,7 @@ struct TrafficWriter {
         return failure == nil
     }
 
-    /// Also logs when writes start to fail, and when they recover.
+    /// Updates `lastError`, and logs when writes start failing or recover.
     private mutating func updateLastError() {
         guard hasTried else { return }
         if let failure, lastError == nil {

@@ -9,9 +9,11 @@ package struct CallsDocument: Codable, Sendable {
     /// Explains the newest failure of each kind, keyed by `explanationKey`.
     package var explanations: [String: String]
 
-    /// The JSON form of a `CallRecord`, which documents the fields.
+    /// The JSON representation of a call.
+    ///
+    /// See `CallRecord` for the fields.
     package struct Call: Codable, Hashable, Sendable {
-        /// In RFC 3339.
+        /// An RFC 3339 timestamp.
         package var at: String
         package var node: String
         package var client: String

@@ -5,7 +5,7 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperCore
 
-/// Shows operators who has called what, in the whole cluster.
+/// Serves the cluster's call log and usage statistics.
 struct TrafficController: Sendable {
     private static let defaultCallLimit = 100
     private static let maxLimit = 10_000

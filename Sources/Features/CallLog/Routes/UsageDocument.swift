@@ -2,11 +2,13 @@ import Basics
 
 /// The body of `GET /usage`.
 package struct UsageDocument: Codable, Sendable {
-    /// The day in Beijing, as `2027-01-31`.
+    /// The date in Beijing time, such as `2027-01-31`.
     package var day: String
     /// The requested rows, with the most calls first.
     package var usage: [Row]
-    /// The whole day's totals regardless of the filters: all 24 hours, and the clients with the most calls first.
+    /// The totals for all 24 hours.
+    ///
+    /// Filters do not apply to these or to `clients`, which lists the busiest clients first.
     package var hours: [Hour]
     package var clients: [ClientTotal]
 

@@ -5,10 +5,10 @@ import RedisClient
 package import Storage
 import Threads
 
-/// The traffic store of a cluster, which runs `traffic.lua` in the cluster's Redis on a separate connection.
+/// A Redis-backed traffic store for clusters.
 ///
-/// Every write drops the oldest data that exceeds `RedisBudget.callLogBytes`. While the budget is suspended, writes
-/// fail with `outOfMemory` without being sent.
+/// It runs `traffic.lua` on its own connection. Each write drops old data as needed to stay within
+/// `RedisBudget.callLogBytes`. While the budget is suspended, writes fail with `outOfMemory` without being sent.
 package struct RedisTrafficStore: TrafficStore {
     private static let script = LuaScript(PackageResources.traffic_lua)
     /// `HSCAN` begins and ends with this cursor.
@@ -18,7 +18,7 @@ package struct RedisTrafficStore: TrafficStore {
     private let prefix: String
     private let budget: CurrentRedisBudget
 
-    /// Makes a store that works for as long as `session` is open.
+    /// Creates a store that is usable until `session` closes.
     package init(in session: RedisSession) {
         self.init(in: session, prefix: session.keyPrefix)
     }
@@ -29,9 +29,9 @@ package struct RedisTrafficStore: TrafficStore {
         self.prefix = prefix
     }
 
-    /// Writes and reads a batch, a row and a key use under scratch keys, and removes them again.
+    /// Tests the store by writing and reading sample data under temporary keys, then deletes those keys.
     ///
-    /// - Throws: What a node would get, for example if Redis denies a command.
+    /// - Throws: The same error a running node would hit, for example if Redis denies a command.
     package static func check(in session: RedisSession) async throws(StoreError) {
         let store = Self(in: session, prefix: session.keyPrefix + "check:\(UInt32.random(in: 0 ... .max)):")
         let row = UsageRow(id: "check", label: "check", counts: UsageCounts(calls: 1))
@@ -52,7 +52,7 @@ package struct RedisTrafficStore: TrafficStore {
         if let failure { throw failure }
     }
 
-    /// Trims the stored data whenever the budget falls, since no write may come that would do so.
+    /// Trims the data whenever the budget shrinks, rather than waiting for a write that may never come.
     package func run() async {
         var appliedBytes = budget.initialValue.callLogBytes
         repeat {
@@ -63,7 +63,7 @@ package struct RedisTrafficStore: TrafficStore {
                 }
                 appliedBytes = allowedBytes
             } catch {
-                // The next round tries again.
+                // Retry on the next iteration.
             }
         } while await Task.pause(for: .seconds(1))
     }
@@ -72,9 +72,9 @@ package struct RedisTrafficStore: TrafficStore {
         await connection.close()
     }
 
-    /// Drops the data that exceeds the budget, which is all of it during a suspension.
+    /// Trims the data to fit the budget.
     ///
-    /// This works even if Redis is full.
+    /// If the budget is suspended, all data is dropped. This works even if Redis is full.
     func trim() async throws(StoreError) {
         try await run("trim", keys: TrafficLog.allCases.map(key(of:)), arguments: [])
     }
@@ -121,7 +121,7 @@ package struct RedisTrafficStore: TrafficStore {
         return UsageRow(id: pair[0].text, label: fields[3], counts: counts)
     }
 
-    // MARK: Key uses
+    // MARK: Key usage
 
     package func keyUses(of ids: [String]) async throws(StoreError) -> [String] {
         let reply = try await run("keyUses", keys: ids.map(keyUsesKey), arguments: [])

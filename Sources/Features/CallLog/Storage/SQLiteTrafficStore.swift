@@ -3,7 +3,9 @@ import GRDB
 package import KeeperCore
 import Storage
 
-/// The traffic store of a single node, which uses `traffic.sqlite` in the node's state folder.
+/// A SQLite-backed traffic store for a single node.
+///
+/// The data is kept in `traffic.sqlite` in the node's state folder.
 package struct SQLiteTrafficStore: TrafficStore {
     private static let schema = """
         CREATE TABLE batches (
@@ -114,10 +116,10 @@ package struct SQLiteTrafficStore: TrafficStore {
         return db.changesCount > 0
     }
 
-    /// Returns false if there is no room.
+    /// Returns false if the row limit has been reached.
     private static func insert(_ increment: UsageRow.Increment, day: Int, in db: Database) throws -> Bool {
         let total = try Int.fetchOne(db, sql: "SELECT count(*) FROM usage WHERE day = ?", arguments: [day]) ?? 0
-        // Without an owner this finds nothing, because NULL equals nothing.
+        // If there is no owner, the count is zero, because `= NULL` never matches.
         let ownedSQL = "SELECT count(*) FROM usage WHERE day = ? AND owner = ?"
         let owned = try Int.fetchOne(db, sql: ownedSQL, arguments: [day, increment.owner]) ?? 0
         guard owned < increment.limit - total else { return false }
@@ -139,7 +141,7 @@ package struct SQLiteTrafficStore: TrafficStore {
         return try UsageRow(id: row.decode(atIndex: 0), label: row.decode(atIndex: 1), counts: counts)
     }
 
-    // MARK: Key uses
+    // MARK: Key usage
 
     package func keyUses(of ids: [String]) async throws(StoreError) -> [String] {
         try await database.read { db in

@@ -1,12 +1,12 @@
-/// One of the logs of a `TrafficStore`.
+/// Identifies a log in a `TrafficStore`.
 ///
-/// They are separate so that a flood of successes cannot push out a failure.
+/// The logs are separate so that a flood of successful calls cannot evict failures.
 package enum TrafficLog: String, Sendable, CaseIterable {
     case succeeded
     case failed
-    /// Each second's calls, with similar calls counted together.
+    /// Per-second summaries that group similar calls.
     ///
-    /// Every node reads this log for the alarms.
+    /// Every node reads this log to compute alarms.
     case summaries
 
     /// Entries that a node has encrypted together.

@@ -34,7 +34,7 @@ package struct UsageRow: Equatable, Sendable {
     }
 }
 
-/// The request counts of a usage row.
+/// The request counts in a usage row.
 package struct UsageCounts: Equatable, Sendable {
     /// Higher than any real count, and low enough that the sum of a day's rows cannot overflow.
     private static let max = 9_999_999_999_999

@@ -1,8 +1,8 @@
--- The call log, the usage and the key uses.
+-- Stores the call log, usage counts and key usage records.
 --
--- TrafficStore.swift documents each script. RedisTrafficStore.swift builds the arguments and parses the replies. As
--- in scripts.lua, any Redis client may have written to these keys, so data that no node would have written is
--- deleted or ignored.
+-- TrafficStore.swift documents each script. RedisTrafficStore.swift builds the arguments and parses the replies. As in
+-- scripts.lua, any Redis client may have written to these keys, so data that no node would have written is deleted or
+-- ignored.
 
 local scriptName, prefix, budget, now = ARGV[1], ARGV[2], tonumber(ARGV[3]), tonumber(ARGV[4])
 local args = { unpack(ARGV, 5) }
@@ -18,15 +18,15 @@ local PAGE_BYTES = 256 * 1024
 local MAX_BATCH_BYTES = 128 * 1024
 local MAX_VALUE_BYTES = 2048
 
--- The usage and the key uses may take these shares of the budget. The logs share whatever is left.
+-- The maximum budget shares for usage counts and key usage records. The logs share whatever is left.
 local USAGE_SHARE, KEY_USES_SHARE = 3 / 8, 1 / 4
 local LOG_SHARES = { succeeded = 7 / 16, failed = 7 / 16, summaries = 1 / 8 }
 
--- Redis's overhead per batch or row, and the most that all uses of one key can take.
+-- Redis's overhead per batch or row, and the maximum size of one key's usage records.
 local ENTRY_OVERHEAD = 128
 local KEY_USES_BYTES = 1024
 
--- The rest of maxmemory is left to the tokens.
+-- The rest of maxmemory is reserved for tokens.
 local MAX_MEMORY_SHARE = 0.75
 
 -- Parses a count or a position, and returns nil for anything else.
@@ -40,7 +40,7 @@ local function digits(number)
   return string.format('%.0f', number)
 end
 
--- Deletes the key if it has another type.
+-- Deletes the key if it has the wrong type.
 local function checkType(key, expected)
   local found = redis.call('TYPE', key).ok
   if found ~= expected and found ~= 'none' then redis.call('UNLINK', key) end
@@ -72,7 +72,7 @@ local function checkLog(log)
   return 0, 0
 end
 
--- Drops the oldest batches while the log is too large, or while they hold none of the last LOG_CAPACITY entries.
+-- Drops the oldest batches until the log fits within maxBytes and LOG_CAPACITY.
 local function trimLog(log, maxBytes)
   local last, bytes = checkLog(log)
   while maxBytes > 0 do
@@ -95,7 +95,7 @@ function writes.append()
   return {}
 end
 
--- Returns 1 if there is more, and then a position and a text for each batch.
+-- Returns a flag (1 if there are more pages) and a list of { position, text } pairs.
 function reads.batches()
   local log, from = KEYS[1], args[1]
   local step = 10 -- Fetch a few batches at a time, because all batches of a page might be large.
@@ -130,7 +130,7 @@ local function usageBytes(rows, owners)
   return parseInteger(redis.call('HMGET', owners, SIZE_MEMBER)[1]) or redis.call('HLEN', rows) * maxRowBytes
 end
 
--- Deletes the oldest days, and returns the size of the others.
+-- Deletes the oldest days, and returns the remaining size.
 local function trimUsage(maxBytes)
   local today = math.floor(now / DAY)
   local total, kept = 0, 0
@@ -186,7 +186,7 @@ function writes.add()
   return rejected
 end
 
--- Returns the next cursor, and then an id and a value for each row.
+-- Returns the next cursor and a list of { id, value } pairs.
 function reads.usage()
   local rows, cursor = KEYS[1], args[1]
   checkType(rows, 'hash')
@@ -204,7 +204,7 @@ end
 -- The ids, sorted by the time of their last write. We cannot use SCAN, so this is the only way to find their keys.
 local keyUsesIndex = prefix .. 'seen'
 
--- Deletes the uses of the least recently used keys, and returns the size of the rest.
+-- Deletes the records for the least recently used keys, and returns the remaining size.
 local function trimKeyUses(maxBytes)
   local maxDeletions = 20000 -- Bounds the time that this takes.
   checkType(keyUsesIndex, 'zset')
@@ -219,7 +219,7 @@ local function trimKeyUses(maxBytes)
   return maxCount * KEY_USES_BYTES
 end
 
--- Replies and comparisons both use this, so a node can always replace the value that it was shown.
+-- Shared by reads and compare-and-swap, so that a node can always replace the value it read.
 local function readKeyUses(key)
   checkType(key, 'string')
   local text = redis.call('GET', key) or ''

@@ -1,7 +1,9 @@
 import Basics
 package import FoundationEssentials
 
-/// A day in Beijing time (which has no daylight saving), at the end of which WeChat's daily quotas reset.
+/// A calendar day in Beijing time.
+///
+/// WeChat's daily quotas reset at midnight in this time zone, which has no daylight saving time.
 package struct BeijingDay: Hashable, Sendable, CustomStringConvertible {
     package static let hourCount = 24
     private static let millisecondsPerHour = 3_600_000
@@ -23,7 +25,7 @@ package struct BeijingDay: Hashable, Sendable, CustomStringConvertible {
     /// Days since 1 January 1970.
     let number: Int
 
-    /// The day as `2027-01-31`.
+    /// The date in `YYYY-MM-DD` format.
     package var description: String {
         let midnight = Date(timeIntervalSince1970: Double(number) * 86_400)
         return String(midnight.rfc3339().prefix { $0 != "T" })

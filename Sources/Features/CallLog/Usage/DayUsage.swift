@@ -1,9 +1,11 @@
 import KeeperCore
 
-/// The requests of one day, counted by client, app and path, and by hour.
+/// One day's request counts, grouped by `UsageKey` and by hour.
 package struct DayUsage: Sendable {
     package var rows: [UsageKey: UsageCounts] = [:]
-    /// The counts by hour in Beijing, from 0 to 23, with no entry for an hour without requests.
+    /// The counts for each hour (0 to 23) in Beijing time.
+    ///
+    /// Hours with no requests are omitted.
     package var hours: [Int: UsageCounts] = [:]
 
     /// Each client's total.
@@ -15,7 +17,9 @@ package struct DayUsage: Sendable {
         return totals
     }
 
-    /// Returns the heaviest users of each quota, with no entry for a quota without calls.
+    /// Returns the heaviest users of each quota.
+    ///
+    /// Quotas with no calls are omitted.
     func heaviestClients(of quotas: Set<TrafficWatch.Quota>) -> [TrafficWatch.Quota: [FailedCalls.Share]] {
         var shares: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
         for (key, counts) in rows {

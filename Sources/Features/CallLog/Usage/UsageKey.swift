@@ -2,7 +2,7 @@
 package struct UsageKey: Hashable, Sendable {
     /// The placeholder for names that do not get a row of their own.
     static let other = "other"
-    /// The row for clients that do not even get an overflow row.
+    /// The catch-all row, used when there is no space for a client's overflow row.
     static let rest = UsageKey(client: other, app: other, path: other)
 
     /// The client's id, or empty for a keyless request.
@@ -22,6 +22,8 @@ package struct UsageKey: Hashable, Sendable {
         isOverflow ? .rest : UsageKey(client: client, app: Self.other, path: Self.other)
     }
 
-    /// Whether this is an overflow row, which cannot collide with a real path because `other` has no slash.
+    /// Whether this is an overflow row.
+    ///
+    /// Real paths start with a slash, so they cannot collide with `other`.
     var isOverflow: Bool { path == Self.other }
 }

@@ -1,4 +1,6 @@
-/// The encrypted part of a stored row, where each request is counted once by key and once by hour.
+/// The encrypted label that identifies what a row counts.
+///
+/// Each request is counted in two rows: one for its key and one for its hour.
 enum UsageLabel: Hashable {
     case key(UsageKey)
     case hour(Int)
@@ -21,6 +23,6 @@ enum UsageLabel: Hashable {
         }
     }
 
-    /// The context in which a label is encrypted, so that it cannot be moved to another row or day.
+    /// Returns the encryption context that binds a label to its row and day.
     static func context(id: String, day: BeijingDay) -> String { "usage \(day.number) \(id)" }
 }

@@ -5,9 +5,13 @@ import Storage
 ///
 /// It caches each row that it has written, so that a label is encrypted once a day instead of once a second.
 struct UsageLedger {
-    /// The maximum rows per day, which clients share as described in `UsageRow.Increment`.
+    /// The maximum number of rows per day.
+    ///
+    /// See `UsageRow.Increment` for how clients share them.
     static let maxRows = 4000
-    /// Reads get new rows only below this count, which reserves room for the call rows that quota alarms need.
+    /// A lower row limit for reads.
+    ///
+    /// This reserves space for gateway calls, because quota alarms depend on their rows.
     static let maxRowsForReads = maxRows / 2
     /// How many clients can get an overflow row beyond `maxRows`.
     static let maxOverflowRows = 1000
@@ -32,7 +36,9 @@ struct UsageLedger {
     }
 
     let day: BeijingDay
-    /// This node's own counts since it started, which the alarms use while the store is unavailable.
+    /// This node's counts since it started.
+    ///
+    /// Alarms fall back to these while the store is unavailable.
     private(set) var own = DayUsage()
 
     private let store: any TrafficStore
@@ -121,7 +127,9 @@ struct UsageLedger {
         return Entry(id: id, encryptedLabel: encryptedLabel, owner: ownerID)
     }
 
-    /// Returns the row limit for a label, which always admits the hours and `rest` so that daily totals are exact.
+    /// Returns the row limit for a label.
+    ///
+    /// The hourly rows and `rest` always fit, so daily totals are exact.
     private static func limit(for label: UsageLabel, counting counts: UsageCounts) -> Int {
         guard case .key(let key) = label, key != .rest else {
             return maxRows + maxOverflowRows + BeijingDay.hourCount + 1

@@ -10,13 +10,17 @@ actor UsageReader {
     private static let maxDays = 3
     /// The cached labels are dropped after this long without a query.
     private static let idleTime = Duration.seconds(60)
-    /// Twice what a full day needs, which could only be exceeded by rows that we did not write.
+    /// Twice the number of pages in a full day.
+    ///
+    /// This is reached only if another program has added rows.
     private static let maxPages = 60
 
     private let store: any TrafficStore
     private let keyring: Keyring
     private let reads = SharedReads<BeijingDay, Result<DayUsage, StoreError>>(lifetime: .seconds(1))
-    /// The decrypted labels by row id, cached because decryption is most of the work and only the counts change.
+    /// Caches decrypted labels by row id.
+    ///
+    /// Decryption is the most expensive part of a read, and labels never change.
     private var labels: [BeijingDay: [String: UsageLabel]] = [:]
     private var lastQueriedAt = ContinuousClock.now
 
@@ -25,7 +29,9 @@ actor UsageReader {
         self.keyring = keyring
     }
 
-    /// Returns a day's usage, which with `isUrgent` includes everything written before this call.
+    /// Returns a day's usage.
+    ///
+    /// If `isUrgent` is true, the result includes everything written before this call.
     func read(_ day: BeijingDay, isUrgent: Bool = false) async throws(StoreError) -> DayUsage {
         let age = BeijingDay(of: .now).number - day.number
         guard age <= TrafficLimits.usageDays else { return DayUsage() }

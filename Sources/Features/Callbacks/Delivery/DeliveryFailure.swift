@@ -12,11 +12,11 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case broken
     /// The subscriber received the event, but WeChat could not use its reply.
     case unusableReply
-    /// The subscriber received the event, but replied after the push had stopped waiting.
+    /// The subscriber received the event, but replied after the deadline.
     case lateReply
-    /// The subscriber acknowledged a user's message only after the push had stopped waiting, and did not reply.
+    /// The subscriber acknowledged a user's message after the deadline and did not reply.
     case lateWithoutReply
-    /// The subscriber failed the first attempt and replied to a later one, for which WeChat was not waiting.
+    /// The first attempt failed. The subscriber replied to a retry, but WeChat was no longer waiting.
     case replyToRetry
     /// The subscriber was removed, or became a pull subscriber, after its event had been claimed.
     case noURL
@@ -25,7 +25,7 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     /// The event could not be decrypted with the cluster's secret.
     case unreadable
 
-    /// Whether the event was delivered, and only the reply to it was dropped.
+    /// Whether the event was delivered but its reply was dropped.
     package var isReplyFailure: Bool { [.unusableReply, .lateReply, .lateWithoutReply, .replyToRetry].contains(self) }
 
     /// Whether the request reached the subscriber itself.

@@ -15,7 +15,7 @@ final class Dispatcher: Sendable {
         /// The subscribers with due events, as of the last poll or claim.
         var due: [Lane.Source: Set<Subscriber.ID>] = [:]
         var runningLanes: Set<Subscriber.ID> = []
-        /// A lane stops while nothing is due, but must remember how slow its subscriber is.
+        /// Keeps each idle lane, so that it resumes with the same window size.
         var idleLanes: [Subscriber.ID: Lane] = [:]
         var isStopping = false
     }
@@ -54,7 +54,7 @@ final class Dispatcher: Sendable {
         sharedSlots = Slots(total: maxRequests / 2, perHolder: .max)
     }
 
-    /// Whether the subscriber had due events a moment ago.
+    /// Whether the subscriber had due events at the last poll.
     func hasDueEvents(for subscriber: Subscriber.ID, in source: Lane.Source) -> Bool {
         state.withLock { $0.due[source]?.contains(subscriber) == true }
     }
@@ -63,7 +63,7 @@ final class Dispatcher: Sendable {
     ///
     /// A poll is a single query, no matter how many events are waiting. Each source has its own loop, so that neither
     /// delays the other.
-    /// - Parameter isPolling: Returns false while this node has no reason to look at this source.
+    /// - Parameter isPolling: Returns false while this node does not need to poll this source.
     func run(_ source: Lane.Source, isPolling: () -> Bool, isOnDuty: @escaping @Sendable () -> Bool) async {
         await withDiscardingTaskGroup { group in
             while await Task.pause(for: Lane.pollPeriod) {

@@ -1,7 +1,9 @@
 import Basics
 import FoundationEssentials
 
-/// Decides when one subscriber's events are claimed and sent, without a clock or I/O.
+/// Decides when to claim and send a subscriber's events.
+///
+/// It does no I/O and never reads the clock.
 struct Lane {
     enum Source {
         case disk
@@ -50,7 +52,9 @@ struct Lane {
         window.add(events, receivedAt: \.receivedAt, at: now)
     }
 
-    /// Returns the event to send now, if any, which counts as in flight until `finish`.
+    /// Returns the next event to send, if any.
+    ///
+    /// The event is in flight until you call `finish`.
     mutating func next(at now: Date) -> StoredEvent? {
         window.next(at: now)
     }

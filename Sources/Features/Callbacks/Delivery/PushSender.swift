@@ -13,7 +13,7 @@ final class PushSender: Sendable {
 
     private let curl: CurlClient
     private let logger: ThrottledLogger
-    /// The counts start at zero, or Prometheus's `increase` would miss the first of each outcome.
+    /// Initialized to zero so that Prometheus's `increase` sees the first occurrence of each outcome.
     private let currentCounts = Mutex(["delivered": 0, "failed": 0])
     private let inFlightCount = Atomic(0)
 
@@ -28,7 +28,9 @@ final class PushSender: Sendable {
 
     var isIdle: Bool { inFlightCount.load(ordering: .relaxed) == 0 }
 
-    /// Sends a message and returns the response body (truncated if it is long), treating any 2xx as success.
+    /// Sends a message and returns the response body.
+    ///
+    /// Any 2xx status counts as success. A long body is truncated.
     @discardableResult
     func send(
         _ message: [UInt8],
@@ -51,7 +53,9 @@ final class PushSender: Sendable {
         }
     }
 
-    /// Sends a push and decrypts the reply, throwing `unusableReply` if WeChat would show the user an error for it.
+    /// Sends a push and decrypts the reply.
+    ///
+    /// - Throws: `unusableReply` if the reply would make WeChat show the user an error.
     func reply(
         of replier: Subscriber,
         to push: IncomingPush,

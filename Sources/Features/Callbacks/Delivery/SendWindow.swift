@@ -1,11 +1,13 @@
 import Basics
 package import FoundationEssentials
 
-/// Decides when each of one subscriber's events is sent, without a clock or any I/O.
+/// Schedules deliveries to one subscriber.
 ///
-/// To preserve order, each event waits for the response to the previous one. But the events of one claim stop waiting
-/// once the oldest of them is ten seconds old. So a slow response delays the others only that long, and a backlog is
-/// sent 16 at a time, even while new events keep arriving.
+/// It does no I/O and never reads the clock.
+///
+/// To preserve order, each event waits for the response to the previous one. A claimed batch stops waiting once its
+/// oldest event is ten seconds old. This limits the delay that a slow response can cause, and lets a backlog drain 16
+/// events at a time, even while new events keep arriving.
 ///
 /// A slow subscriber with a single worker cannot handle 16 requests before they time out. It would spend its time on
 /// requests that we have abandoned, and never catch up. So a slow failure shrinks the window by one if the window is
@@ -20,7 +22,10 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
     private let minSize = 4
     private let maxSize = 16
     private let maxOrderingDelay = Duration.seconds(10)
-    /// A round of fast responses doubles the width and so the response time, which must stay below the 60 s timeout.
+    /// The threshold for treating a response as slow.
+    ///
+    /// A round of fast responses doubles the window, which can double response times. They must stay under the 60 s
+    /// timeout.
     private let slowResponse = Duration.seconds(20)
 
     /// How many events may be in flight at once.
@@ -37,17 +42,19 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
     /// Whether every event has been sent and has finished.
     var isEmpty: Bool { unsent.isEmpty && sentAt.isEmpty }
 
-    /// How many more events could be sent, which is zero while any are still unsent.
+    /// The number of free slots, or zero if events are still queued.
     package var availableSlots: Int { unsent.isEmpty ? size - sentAt.count : 0 }
 
-    /// Adds the events of one claim in order, even if there are more than `availableSlots`.
+    /// Queues a claimed batch in order, even if it exceeds `availableSlots`.
     package mutating func add(_ events: [Event], receivedAt: (Event) -> Date, at now: Date) {
         // Another machine's clock may be ahead.
         let oldest = events.map(receivedAt).reduce(now, min)
         unsent += events.map { ($0, oldest + maxOrderingDelay.inSeconds) }
     }
 
-    /// Returns the event to send now, if any, for which you must call `finish` once it succeeds or fails.
+    /// Returns the next event to send, if any.
+    ///
+    /// Call `finish` when the delivery succeeds or fails.
     package mutating func next(at now: Date) -> Event? {
         if let predecessor, now < predecessor.lateAt { return nil }
         guard !unsent.isEmpty, sentAt.count < size else { return nil }
@@ -58,7 +65,7 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
         return event
     }
 
-    /// Frees the place of an event that `next` returned.
+    /// Frees the slot held by an event.
     package mutating func finish(_ id: Event.ID, isDelivered: Bool, at now: Date) {
         let wasFull = sentAt.count >= size
         guard let start = sentAt.removeValue(forKey: id) else { return }

@@ -1,7 +1,7 @@
 import Basics
 import FoundationEssentials
 
-/// The encryption scheme of WeChat's and WeCom's callbacks.
+/// The encryption scheme for WeChat and WeCom callbacks.
 ///
 /// The plaintext is 16 random bytes, the message length as four big-endian bytes, the message, and the receiver. It is
 /// padded as in PKCS #7, but to a multiple of 32 bytes, and encrypted with AES-256-CBC. The IV is the start of the key.
@@ -23,7 +23,9 @@ struct CallbackCipher {
     private let key: [UInt8]
     private var iv: [UInt8] { Array(key.prefix(Crypto.blockSize)) }
 
-    /// Returns nil unless the key is 43 Base64 characters, ignoring the two leftover bits at the end.
+    /// Returns nil unless the key is 43 Base64 characters.
+    ///
+    /// The two leftover bits at the end are ignored.
     init?(aesKey: Secret) {
         guard let key = Data(base64Encoded: aesKey.reveal() + "="), key.count == Self.keySize else { return nil }
         self.key = Array(key)

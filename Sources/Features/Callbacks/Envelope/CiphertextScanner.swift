@@ -9,13 +9,13 @@ import Basics
 /// A user can type `<Encrypt>` too. But the real ciphertext encodes the whole message, including the user's text, so it
 /// is always the longest match. The signature then confirms the choice.
 struct CiphertextScanner {
-    /// The name without its first letter, which WeCom's smart robots write in lowercase.
+    /// The field name, minus its first letter because WeCom's smart robots write that in lowercase.
     private static let nameEnd = Array("ncrypt".utf8)
     private static let cdataStart = Array("<![CDATA[".utf8)
     private static let backslash = UInt8(ascii: "\\")
     /// Enough for any indentation.
     private static let maxWhiteSpace = 64
-    /// For each byte, whether it can occur in Base64, or in JSON's escapes for it such as `\/`.
+    /// A lookup table of the bytes that are valid in Base64 or in JSON escapes such as `\/`.
     private static let isCiphertextByte = (UInt8.min...UInt8.max).map { $0.isAlphanumeric || "+/=\\".utf8.contains($0) }
 
     private let bytes: [UInt8]
@@ -39,7 +39,9 @@ struct CiphertextScanner {
         return try? JSON.decode(String.self, from: Array("\"\(text)\"".utf8))
     }
 
-    /// Whether the first or second tag is a DOCTYPE, which is harmless here but which WeChat never sends.
+    /// Whether the first or second tag is a DOCTYPE.
+    ///
+    /// A DOCTYPE is harmless here, but WeChat never sends one.
     private var hasDoctype: Bool {
         let start = bytes.prefix(256)
         guard start.first(where: \.isVisible) == UInt8(ascii: "<") else { return false }

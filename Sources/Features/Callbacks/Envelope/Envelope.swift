@@ -44,7 +44,9 @@ enum Envelope {
         return Dictionary(wanted.map { ($0.name, $0.value) }) { first, _ in first }
     }
 
-    /// Empties `Content`, which WeChat does not escape, so that a user who types `]]>` cannot break or inject elements.
+    /// Empties the `Content` element.
+    ///
+    /// WeChat does not escape it, so a user could otherwise type `]]>` to break the document or inject elements.
     private static func withoutUserText(_ document: [UInt8]) -> [UInt8] {
         func isAt(_ index: Int, _ tag: [UInt8]) -> Bool {
             document[index] == tag[0] && document[index...].starts(with: tag)

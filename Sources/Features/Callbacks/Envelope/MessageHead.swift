@@ -34,7 +34,9 @@ struct MessageHead {
     /// The type that `/events` and the console show.
     var type: String { event ?? messageType ?? "unknown" }
 
-    /// Whether the message matches a subscriber's `types`, which is always true if its type cannot be read.
+    /// Whether the message matches a subscriber's `types`.
+    ///
+    /// A message of unknown type always matches.
     func matches(types: [String]) -> Bool {
         let ownTypes = [messageType, event].compactMap(\.self)
         let lacksEventName = messageType == "event" && event == nil

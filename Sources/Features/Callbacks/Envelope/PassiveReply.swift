@@ -21,7 +21,9 @@ enum PassiveReply: Equatable {
         }
     }
 
-    /// Parses a subscriber's response, encrypted or not, or returns nil if WeChat would show the user an error for it.
+    /// Parses a subscriber's plain or encrypted response.
+    ///
+    /// Returns nil if the response would make WeChat show the user an error.
     init?(body: [UInt8], keys: CallbackKeys) {
         let fields = Envelope.fields(["Encrypt", "MsgSignature", "TimeStamp", "Nonce"], in: body)
         var message = body

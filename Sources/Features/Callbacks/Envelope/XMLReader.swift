@@ -19,7 +19,9 @@ import CExpat
     private var currentName: String?
     private var texts: [String: [UInt8]] = [:]
 
-    /// Returns the text of the first child with each of these names, up to the first XML or UTF-8 error.
+    /// Returns the text of the first child element with each name.
+    ///
+    /// Parsing stops at the first XML or UTF-8 error.
     static func texts(ofChildren names: [String], in document: [UInt8]) -> [String: String] {
         guard let reader = XMLReader(childNames: names) else { return [:] }
         _ = reader.parse(document)

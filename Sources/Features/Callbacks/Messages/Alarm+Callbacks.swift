@@ -4,7 +4,7 @@ package import KeeperCore
 import Localization
 
 extension Alarm {
-    /// The subscriber's oldest event has already waited five minutes or more, or an event does not decrypt.
+    /// The subscriber's oldest event has been waiting for at least five minutes, or an event cannot be decrypted.
     package static func eventsWaiting(
         _ subscriber: Subscriber.ID,
         count: Int,
@@ -33,7 +33,7 @@ extension Alarm {
         return Alarm(message, name: subscriber.description, isUrgent: true)
     }
 
-    /// Events were dropped within the last hour, at the size limit or after three days.
+    /// Events were dropped in the last hour because of the size or age limit.
     package static func eventsLost(_ subscriber: Subscriber.ID, count: Int) -> Alarm {
         let message = Message(
             code: "events-lost",
@@ -53,7 +53,7 @@ extension Alarm {
         return Alarm(message, name: subscriber.description, isUrgent: true)
     }
 
-    /// Within the last five minutes, a subscriber has failed a push to which only it may respond.
+    /// A `replies: only` subscriber failed to handle a push in the last five minutes.
     package static func repliesFailing(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
         let message = Message(
             code: "replies-failing",
@@ -106,7 +106,7 @@ extension Alarm {
             code: "pushes-rejected",
             severity: .warning,
             summary: Localized(
-                en: "node \(node) has rejected pushes because too many arrived at once",
+                en: "node \(node) rejected pushes because too many arrived at once",
                 zh: "同时到达的推送过多，节点 \(node) 拒绝了其中一部分"
             ),
             advice: Localized(
@@ -120,7 +120,7 @@ extension Alarm {
         return Alarm(message)
     }
 
-    /// A node has been down for a minute, and Redis does not have these events of its outbox.
+    /// A node has been down for a minute, and its outbox holds events that are not in Redis.
     package static func eventsStranded(_ node: NodeName, count: Int) -> Alarm {
         let message = Message(
             code: "events-waiting",
@@ -140,7 +140,7 @@ extension Alarm {
         return Alarm(message, name: node.rawValue, isUrgent: true)
     }
 
-    /// A pull subscriber has used up its share of Redis, so its further events wait on the nodes' disks.
+    /// A pull subscriber has used up its share of Redis, so new events stay on the nodes' disks.
     package static func queueFull(_ subscriber: Subscriber.ID) -> Alarm {
         let message = Message(
             code: "inbox-filling",
@@ -164,7 +164,7 @@ extension Alarm {
         return Alarm(message, name: subscriber.description)
     }
 
-    /// Redis works for the tokens, but not for this node's events.
+    /// This node cannot queue events in Redis, even though the token store is working.
     package static func queueFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
         let message = Message(
             code: "inbox-failing",
@@ -179,14 +179,14 @@ extension Alarm {
         return Alarm(message)
     }
 
-    /// Redis ran out of memory, so the node has deleted the queues and offers no events for ten minutes.
+    /// Redis ran out of memory, so the node deleted the queues and paused queuing for ten minutes.
     package static func queueSuspended(_ node: NodeName) -> Alarm {
         let message = Message(
             code: "inbox-failing",
             severity: .warning,
             summary: Localized(
                 en: """
-                    Redis ran out of memory, so node \(node) has emptied the event queues and paused them for ten \
+                    Redis ran out of memory, so node \(node) emptied the event queues and paused them for ten \
                     minutes
                     """,
                 zh: "Redis 内存已满，节点 \(node) 已清空事件队列，十分钟内不再写入"
@@ -236,17 +236,17 @@ extension Alarm {
             ),
             cause: .inboxCause(error)
         )
-        // The name keeps it apart from the alarms about Redis, which have the same kind.
+        // The name distinguishes this from the Redis alarms, which use the same code.
         return Alarm(message, name: "outbox")
     }
 
-    /// A node is running again without the outbox that had these events, of which Redis has no copy.
+    /// A node restarted with a new outbox, and the old one held events that are not in Redis.
     package static func outboxReplaced(_ node: NodeName, count: Int) -> Alarm {
         let message = Message(
             code: "events-lost",
             severity: .critical,
             summary: Localized(
-                en: "node \(node) has started with a new outbox, and events were left in the old one (\(count))",
+                en: "node \(node) started with a new outbox, and events were left in the old one (\(count))",
                 zh: "节点 \(node) 使用了新的 outbox.sqlite，旧文件里还有 \(count) 个事件没有投递"
             ),
             advice: Localized(
@@ -257,7 +257,7 @@ extension Alarm {
         return Alarm(message, name: node.rawValue, isUrgent: true)
     }
 
-    /// Within the last hour the node has found its outbox damaged or replaced, and salvaged what it could read.
+    /// The node found a damaged or replaced outbox in the last hour, and recovered the readable events.
     package static func fileDamaged(_ node: NodeName) -> Alarm {
         let message = Message(
             code: "events-lost",

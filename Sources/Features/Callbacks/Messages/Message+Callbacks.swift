@@ -64,11 +64,11 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    give the subscriber its own token and aes-key (wxkeeper app subscribe --token-file \
-                    --aes-key-file), and use the same values in the local program
+                    give the subscriber its own token and aes-key (`wxkeeper app subscribe --token-file \
+                    --aes-key-file`), and use the same values in the local program
                     """,
                 zh: """
-                    请为该订阅方单独设置 token 和 aes-key（wxkeeper app subscribe --token-file --aes-key-file），\
+                    请为该订阅方单独设置 token 和 aes-key（`wxkeeper app subscribe --token-file --aes-key-file`），\
                     并在本地程序里填写相同的值
                     """
             )

@@ -9,13 +9,17 @@ import Threads
 package struct DiscardResult: Encodable, Sendable {
     /// How many events were deleted.
     package let discarded: Int
-    /// The nodes that did not confirm, whose events will still be delivered when they return.
+    /// The nodes that did not confirm.
+    ///
+    /// Their events will still be delivered when they come back.
     package let pending: [NodeName]
 }
 
-/// Exchanges reports with the other nodes, so that each sees the whole backlog, and carries out requests to discard it.
+/// Exchanges reports with the other nodes, so that every node sees the whole backlog.
+///
+/// It also handles requests to discard a backlog.
 final class BacklogMonitor: Sendable {
-    /// What Redis had when it could last be read.
+    /// The result of the last successful read from Redis.
     private struct Reading {
         /// The report that this node published.
         let own: PeerReport
@@ -26,7 +30,7 @@ final class BacklogMonitor: Sendable {
 
     private struct State {
         var own: NodeReport
-        /// The last one that could be read.
+        /// The last outbox summary that was read successfully.
         var summary: Outbox.Summary
         var overview = InboxOverview()
         var lastReading: Reading?
@@ -35,10 +39,12 @@ final class BacklogMonitor: Sendable {
         var hasPurged = false
     }
 
-    /// A node reads a request within a second, and confirms it at once.
+    /// How long to wait for confirmations.
+    ///
+    /// Nodes normally confirm a request within a second.
     private static let discardTimeout = Duration.seconds(3)
     private static let discardPollPeriod = Duration.milliseconds(200)
-    /// Concurrent exchanges may reach Redis out of order, which must not look like a rollback.
+    /// Allows for concurrent exchanges that reach Redis out of order, so they are not mistaken for a rollback.
     private static let rollbackTolerance: TimeInterval = 1
 
     private let store: EventStore
@@ -53,13 +59,15 @@ final class BacklogMonitor: Sendable {
         state = Mutex(State(own: NodeReport(node: node), summary: Outbox.Summary(id: node.rawValue)))
     }
 
-    /// As of the last `refresh`.
+    /// The overview as of the last `refresh`.
     var overview: InboxOverview { state.withLock { $0.overview } }
 
-    /// This node's part of it.
+    /// This node's latest report.
     var ownReport: NodeReport { state.withLock { $0.own } }
 
-    /// - Parameter isReplyMissed: Whether the push's sender has gone without the subscriber's reply.
+    /// Records a failed delivery.
+    ///
+    /// - Parameter isReplyMissed: Whether the failure prevented the subscriber's reply from reaching WeChat.
     func recordFailure(_ cause: DeliveryFailure, of subscriber: Subscriber.ID, isReplyMissed: Bool = false) {
         let failure = DatedFailure(cause: cause, at: .now)
         state.withLock { state in
@@ -76,7 +84,7 @@ final class BacklogMonitor: Sendable {
 
     // MARK: Reports
 
-    /// Drops expired events, publishes this node's report and reads those of the others.
+    /// Drops expired events, publishes this node's report and reads the other nodes' reports.
     func refresh() async {
         await purgeIfSuspended()
         await exchangeReports()
@@ -85,7 +93,7 @@ final class BacklogMonitor: Sendable {
         }
     }
 
-    /// Gives Redis's memory back to the tokens, once for each suspension.
+    /// Deletes the queues once per suspension, to free Redis memory for tokens.
     private func purgeIfSuspended() async {
         guard let shared = store.shared, shared.budget.isSuspended else {
             return state.withLock { $0.hasPurged = false }
@@ -122,9 +130,9 @@ final class BacklogMonitor: Sendable {
         state.withLock { $0.overview = overview }
     }
 
-    /// Updates this node's report, and returns why the outbox fails, if it does.
+    /// Updates this node's report from the outbox, and returns any disk error.
     private func readOutbox() async -> StoreError? {
-        // The operator should learn of a disk that takes nothing before the first push does.
+        // Test the disk up front, so that operators learn it is unwritable before a push fails.
         if store.diskError != nil || !state.withLock({ $0.isDiskTested }) {
             await store.testDisk()
             state.withLock { $0.isDiskTested = true }
@@ -139,13 +147,13 @@ final class BacklogMonitor: Sendable {
             error = error ?? readingError
         }
 
-        // If Redis rejects the script, that is the cause to report.
+        // If Redis is rejecting the script, report that error rather than full queues.
         let fullQueues = store.shared?.recentRejection == nil ? relay.fullQueues : []
         state.withLock { $0.own.update(from: $0.summary.queues, fullQueues: fullQueues, at: .now) }
         return error
     }
 
-    /// Decrypts the other nodes' reports, corrects them for what Redis has lost, and deletes the obsolete ones.
+    /// Decrypts the other nodes' reports, adjusts them for any data loss in Redis, and deletes obsolete ones.
     private func peers(in snapshot: SharedQueue.Snapshot, besides own: PeerReport) async -> [PeerReport] {
         let reports = snapshot.reports.compactMap { report in
             keyring.decryptReport(report.text).map { PeerReport(outbox: report.outbox, age: report.age, content: $0) }
@@ -157,7 +165,8 @@ final class BacklogMonitor: Sendable {
                 peers.removeAll { $0.outbox == peer.outbox }
                 peers.append(peer)
             }
-            // Nodes with copies of one state folder overwrite each other's reports. The one with the later name yields.
+            // Nodes cloned from the same state folder share an outbox id and overwrite each other's reports. The node
+            // whose name sorts last picks a new id.
             if reports.contains(where: { $0.outbox == own.outbox && $0.isRunning && $0.content.node < own.content.node }
             ) {
                 try? await store.outbox.renewID()
@@ -189,7 +198,7 @@ final class BacklogMonitor: Sendable {
         state.withLock { $0.firstReadingAt?.duration(to: .now) ?? .zero }
     }
 
-    /// The reports of stopped nodes as they should be if Redis has lost data since the last reading.
+    /// Returns corrected reports for stopped nodes if Redis has lost data since the last reading.
     ///
     /// A running node refills the queues and publishes again, but a stopped one can do neither.
     private static func correctedReports(
@@ -222,9 +231,9 @@ final class BacklogMonitor: Sendable {
         )
     }
 
-    /// The queues that Redis no longer has, although rows here are offered.
+    /// Returns the queues that have offered rows on this node but no longer exist in Redis.
     ///
-    /// Those were either delivered or lost.
+    /// Their events were either delivered or lost.
     private static func emptiedQueues(of own: NodeReport, in snapshot: SharedQueue.Snapshot) -> [Subscriber.ID] {
         guard snapshot.queues.count < SharedQueue.Snapshot.maxQueues else { return [] }
         let offered = own.queues.filter { $0.value.heldCount > $0.value.unqueuedCount }
@@ -233,7 +242,9 @@ final class BacklogMonitor: Sendable {
 
     // MARK: Discarding
 
-    /// Asks every running node to delete its rows, and then deletes the queue, which they would otherwise refill.
+    /// Asks every running node to delete a subscriber's rows, then deletes the Redis queue.
+    ///
+    /// The rows must go first, or the nodes would refill the queue.
     ///
     /// - Throws: If Redis is unavailable.
     func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> DiscardResult {
@@ -254,7 +265,7 @@ final class BacklogMonitor: Sendable {
         state.withLock { $0.own.discardRequests[request] = nil }
         let queuedCount = try await store.shared?.discard(subscriber) ?? 0
 
-        // This ends the alarm about a stopped node whose disk is gone for good.
+        // Update stopped nodes' reports too. This clears the alarm if a node's disk is permanently lost.
         for var peer in peers where !peer.isRunning {
             peer.content.queues[subscriber] = nil
             await publish(peer)
@@ -268,7 +279,7 @@ final class BacklogMonitor: Sendable {
         )
     }
 
-    /// Returns whether it has deleted anything that the requesting node is waiting to hear about.
+    /// Handles pending discard requests, and returns whether there are new results to publish.
     private func processDiscardRequests() async -> Bool {
         let own = ownReport
         let running = [own] + overview.peers.filter(\.isRunning).map(\.content)

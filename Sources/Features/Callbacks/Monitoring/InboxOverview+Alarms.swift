@@ -8,13 +8,13 @@ extension InboxOverview {
     static let lossAlarmDuration = Duration.seconds(3600)
     private static let maxWait = Duration.seconds(300)
     private static let failureAlarmDuration = Duration.seconds(300)
-    /// Longer than a restart takes.
+    /// Long enough that a restart does not raise an alarm.
     private static let maxDowntime = Duration.seconds(60)
     private static let alarmThresholdPercent = 50
-    /// A console with more would say no more.
+    /// Keeps the console readable when many subscribers fail at once.
     private static let maxAlarms = 20
 
-    /// What is wrong with this node's outbox, gravest first.
+    /// Returns the alarms for this node's outbox, most serious first.
     func diskAlarms(on node: NodeName, at now: Date) -> [Alarm] {
         var alarms: [Alarm] = []
         if let diskError {
@@ -30,7 +30,7 @@ extension InboxOverview {
         return alarms
     }
 
-    /// What is wrong with the events of the subscribers that still exist, gravest first.
+    /// Returns the alarms for stranded events and configured subscribers, most serious first.
     func eventAlarms(in directory: Directory, at now: Date) -> [Alarm] {
         var alarms: [Alarm] = []
         for peer in peers where peer.content.unqueuedCount > 0 {
@@ -40,7 +40,7 @@ extension InboxOverview {
                 alarms.append(.eventsStranded(peer.content.node, count: peer.content.unqueuedCount))
             }
         }
-        // These come last, so that many backlogs do not push a missed reply off the list.
+        // Backlog alarms go last, so that they cannot crowd out alarms about missed replies.
         var queueAlarms: [Alarm] = []
         for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
             guard let subscriber = directory.subscriber(id) else { continue }
@@ -50,7 +50,7 @@ extension InboxOverview {
         return Array((alarms + queueAlarms).sortedBySeverity.prefix(Self.maxAlarms))
     }
 
-    /// The subscribers that recently had an event which did not decrypt.
+    /// Returns the subscribers with a recent decryption failure.
     func subscribersWithUnreadableEvents(at now: Date) -> Set<Subscriber.ID> {
         Set(queues.filter { Self.recent($0.value.lastFailure, at: now) == .unreadable }.keys)
     }
@@ -67,7 +67,7 @@ extension InboxOverview {
                 alarms.append(.eventsWaiting(subscriber.id, count: queue.backlog, age: age, failure))
             }
         }
-        // A subscriber with a URL gets the overflow from the nodes' disks.
+        // A full queue only affects pull subscribers. The others receive events directly from the nodes' disks.
         if queue.isFull, subscriber.client != nil {
             alarms.append(.queueFull(subscriber.id))
         }
@@ -81,7 +81,7 @@ extension InboxOverview {
             return isReplyDropped ? .replyDropped(subscriber.id, missed) : .repliesFailing(subscriber.id, missed)
         }
 
-        // A bot that was merely down replies to its backlog too, and `only` would not help it.
+        // Ignore bots that were simply down. They also reply to retries, but `replies: only` would not help them.
         let hasFailedAttempt = recent(queue.lastFailure, at: now)?.hasReachedProgram == true
         guard hasFailedAttempt, isWithin(failureAlarmDuration, queue.deliveries.lastReplyToRetryAt, of: now) else {
             return nil

@@ -2,13 +2,13 @@ package import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 
-/// What an operator sees of the callbacks at one node.
+/// The state of callback delivery, as seen from one node.
 package struct InboxOverview: Sendable {
-    /// How one subscriber is doing, in the whole cluster.
+    /// One subscriber's cluster-wide delivery status.
     package struct Queue: Equatable, Sendable {
-        /// The events in Redis, plus those that each node holds beyond them.
+        /// The number of events in Redis, plus any that exist only on a node's disk.
         package var backlog = 0
-        /// When the first of them was received.
+        /// When the oldest waiting event was received.
         package var oldest: Date?
         package var lostCount = 0
         package var lastLostAt: Date?
@@ -28,24 +28,28 @@ package struct InboxOverview: Sendable {
     package var disk = Usage()
     /// Nil on a single node, and while Redis is unavailable.
     package var redis: Usage?
-    /// Why this node's outbox fails.
+    /// The current outbox error, if any.
     package var diskError: StoreError?
-    /// Why Redis cannot be read, in which case the figures cover only this node.
+    /// The error from reading Redis, if any.
+    ///
+    /// When this is set, the figures cover only this node.
     package var redisError: StoreError?
-    /// Nothing is known about a subscriber that is not listed.
+    /// The status of each subscriber that we have data for.
     package private(set) var queues: [Subscriber.ID: Queue] = [:]
-    /// How many of the cluster's events wait on a node's disk because Redis does not have them.
+    /// The number of events across the cluster that are on disk but not in Redis.
     package private(set) var unqueuedCount = 0
 
     /// When this node last found its outbox damaged or replaced.
     var damagedAt: Date?
     var peers: [PeerReport] = []
-    /// Whether this node has read reports for long enough to have one from every node that publishes them.
+    /// Whether this node has been reading reports long enough to have seen every active peer.
     var knowsAllPeers = false
 
     init() {}
 
-    /// - Parameter redis: Nil on a single node, and while Redis is unavailable.
+    /// Combines the nodes' reports with the state of the Redis queues.
+    ///
+    /// - Parameter redis: Nil on a single node or if Redis is unavailable.
     init(own: NodeReport, peers: [PeerReport] = [], redis: SharedQueue.Snapshot?) {
         self.peers = peers
         for (subscriber, queue) in redis?.queues ?? [:] {
@@ -70,7 +74,7 @@ package struct InboxOverview: Sendable {
         queues[subscriber] ?? Queue()
     }
 
-    /// The subscribers for which events wait, whether or not they still exist.
+    /// The subscribers that have waiting events, including removed subscribers.
     package var subscribersWithBacklog: Set<Subscriber.ID> { Set(queues.filter { $0.value.backlog > 0 }.keys) }
 }
 

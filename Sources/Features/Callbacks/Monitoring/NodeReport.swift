@@ -5,27 +5,31 @@ import KeeperCore
 
 /// What one node knows about a subscriber's events.
 struct QueueReport: Codable, Equatable, Sendable {
-    /// The rows in the node's outbox, including those whose delivery it has not heard of yet.
+    /// The number of rows in the node's outbox, including delivered events that it has not seen a receipt for.
     var heldCount = 0
-    /// Those of them that Redis does not have.
+    /// The number of rows that are not in Redis.
     var unqueuedCount = 0
     var oldest: Date?
-    /// Whether Redis has rejected the last offer for lack of room.
+    /// Whether Redis rejected the last offer because the queue was full.
     var isFull = false
 
-    /// The count starts again after three days without a loss.
+    /// The number of dropped events.
+    ///
+    /// It resets after three days with no losses.
     var lostCount = 0
     var lastLostAt: Date?
 
     var deliveries = DeliveryHistory()
 }
 
-/// What has gone wrong in the deliveries to a subscriber since the node started.
+/// A subscriber's most recent delivery failures since the node started.
 struct DeliveryHistory: Codable, Equatable, Sendable {
     var lastFailure: DatedFailure?
-    /// The last push whose sender did not get the subscriber's reply.
+    /// The last failure that prevented a reply from reaching WeChat.
     var lastMissedReply: DatedFailure?
-    /// When the replying subscriber last replied to a delivery from the queue, for which WeChat was not waiting.
+    /// When the subscriber last replied to a queued delivery.
+    ///
+    /// WeChat is no longer waiting by then, so the reply is dropped.
     var lastReplyToRetryAt: Date?
 
     var lastChange: Date { [lastFailure?.at, lastReplyToRetryAt].compactMap(\.self).max() ?? .distantPast }
@@ -43,25 +47,25 @@ package struct DatedFailure: Codable, Equatable, Sendable {
     package let at: Date
 }
 
-/// What a node tells the others about its outbox, through Redis, every second.
+/// The outbox status that each node publishes to Redis every second.
 struct NodeReport: Codable, Equatable, Sendable {
-    /// A node with more queues publishes those that matter most.
+    /// The maximum number of queues in a published report (see `truncated`).
     static let maxPublishedQueues = 256
 
     let node: NodeName
     var queues: [Subscriber.ID: QueueReport] = [:]
     /// The backlogs that this node asks every node to delete.
     var discardRequests: [UInt64: Subscriber.ID] = [:]
-    /// The requests that it has carried out, each with the number of unqueued events that it deleted.
+    /// The number of unqueued events deleted for each completed discard request.
     var discarded: [UInt64: Int] = [:]
-    /// By the node's own clock.
+    /// When the report was updated, according to the node's clock.
     var updatedAt = Date(unixMilliseconds: 0)
-    /// When another node noticed that the outbox was replaced while it had events that Redis lacks.
+    /// When another node noticed that this outbox had been replaced while it still held unqueued events.
     var lostAt: Date?
 
     var unqueuedCount: Int { queues.values.map(\.unqueuedCount).reduce(0, +) }
 
-    /// Takes new counts from the outbox, and keeps the deliveries of the last three days.
+    /// Updates the counts from the outbox, keeping the last three days of delivery history.
     mutating func update(from stored: [Subscriber.ID: QueueReport], fullQueues: Set<Subscriber.ID>, at now: Date) {
         let previous = queues
         queues = stored
@@ -74,7 +78,9 @@ struct NodeReport: Codable, Equatable, Sendable {
         }
     }
 
-    /// The report with at most `maxPublishedQueues`: first those with unqueued or lost events, then the failing ones.
+    /// The report, limited to `maxPublishedQueues`.
+    ///
+    /// Queues with unqueued or lost events take priority, followed by queues with recent failures.
     var truncated: NodeReport {
         func rank(_ queue: QueueReport) -> (Int, Date) {
             (queue.unqueuedCount + queue.lostCount, queue.deliveries.lastChange)
@@ -93,18 +99,22 @@ struct PeerReport: Sendable {
     static let maxRunningAge = Duration.seconds(5)
 
     let outbox: String
-    /// By Redis's clock.
+    /// The report's age, according to Redis's clock.
     var age: Duration
     var content: NodeReport
-    /// Whether the node is running again with another outbox, so that the events of this one are gone.
+    /// Whether the node restarted with a different outbox, abandoning the events in this one.
     var isReplaced = false
 
     var isRunning: Bool { age < Self.maxRunningAge }
 
-    /// Whether the outbox was read, since a node that cannot read it publishes under its own name instead.
+    /// Whether the node was able to read its outbox.
+    ///
+    /// If not, it publishes under its own name instead of the outbox id.
     var hasOutbox: Bool { outbox != content.node.rawValue }
 
-    /// A stopped node is remembered for as long as its losses are an alarm, or its events may still be waiting.
+    /// Whether the report can be deleted.
+    ///
+    /// A stopped node's report is kept while it has an active loss alarm or may still have undelivered events.
     func isObsolete(given queues: [Subscriber.ID: SharedQueue.Snapshot.Queue], at now: Date) -> Bool {
         if let lostAt = content.lostAt {
             return now > lostAt + InboxOverview.lossAlarmDuration.inSeconds
@@ -117,7 +127,7 @@ struct PeerReport: Sendable {
         return age > (hasEvents ? StoredEvent.maxAge : InboxOverview.lossAlarmDuration)
     }
 
-    /// The report after Redis has lost these queues, so that only the node's disk has its events.
+    /// Returns a copy of the report that counts the events in these lost Redis queues as unqueued.
     func afterLosing(_ queues: [Subscriber.ID: SharedQueue.Snapshot.Queue]) -> PeerReport {
         var peer = self
         for (subscriber, queue) in content.queues {

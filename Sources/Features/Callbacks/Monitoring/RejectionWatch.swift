@@ -2,9 +2,9 @@ import Alarms
 import FoundationEssentials
 import KeeperCore
 
-/// Notices that an app's pushes keep being refused, as after somebody has changed the Token in WeChat's console.
+/// Detects repeated rejections of an app's pushes, for example after the Token is changed in WeChat's console.
 ///
-/// Strangers can send forged pushes at any time, so refusals count only while no genuine push comes between them.
+/// Anyone can send a forged push, so a verified push resets the count.
 struct RejectionWatch {
     private struct Streak {
         let count: Int
@@ -12,24 +12,26 @@ struct RejectionWatch {
         let lastAt: Date
     }
 
-    /// WeChat sends a push three times, so this takes two pushes at least.
+    /// WeChat tries each push three times, so a single push cannot reach this threshold.
     private static let alarmThreshold = 5
-    /// A quiet account may get no push that ends the alarm.
+    /// Streaks expire, because a quiet account may never receive a valid push to clear the alarm.
     private static let streakTTL: TimeInterval = 3600
     private static let overloadAlarmDuration: TimeInterval = 300
-    /// An unauthenticated client can cause an alarm for every app.
+    /// Caps the alarms, because an unauthenticated client could trigger one for every app.
     private static let maxAlarms = 20
 
     private var streaks: [AppID: Streak] = [:]
     private var lastOverload = Date.distantPast
 
-    /// Notes that a push was rejected for lack of a slot, which is an alarm by itself because it may have been genuine.
+    /// Records that a push was rejected because no slot was free.
+    ///
+    /// A single rejection raises an alarm, because the push may have been genuine.
     mutating func recordOverload(at now: Date) {
         lastOverload = now
     }
 
     mutating func recordRejection(_ rejection: CallbackRejection, of app: AppID, at now: Date) {
-        // Any scanner causes these.
+        // Ignore the errors that web scanners routinely trigger.
         guard rejection != .unknownApp, rejection != .malformed else { return }
         removeExpiredStreak(of: app, at: now)
         streaks[app] = Streak(count: (streaks[app]?.count ?? 0) + 1, last: rejection, lastAt: now)

@@ -20,16 +20,22 @@ import Threads
 package final class CallbackReceiver: Sendable {
     /// WeChat documents no limit, but its messages are a few kilobytes, and compatible mode more than doubles that.
     private static let maxBodyBytes = 256 << 10
-    /// How long to delay an error: WeChat retries after its five-second timeout, but may not retry after an error.
+    /// How long to delay an error response.
+    ///
+    /// WeChat retries after its five-second timeout, but might not retry after an error.
     private static let errorDelay = Duration.seconds(6)
-    /// How long a large body may take to arrive, short enough that a push which waits for its slot is still in time.
+    /// The timeout for reading a large body.
+    ///
+    /// It is short enough that another push waiting for the slot can still meet WeChat's deadline.
     private static let largeBodyTimeout = Duration.seconds(3)
     /// WeChat's three attempts at a push can overlap, so only copies beyond that are treated as replays.
     private static let maxCopiesOfPush = 4
     /// How long a push waits between attempts to get a slot, with jitter to spread out pushes that arrived together.
     private static let retryMilliseconds = 50...250
 
-    /// The metric's label values, in addition to those of `CallbackRejection`.
+    /// The metric's label values.
+    ///
+    /// `CallbackRejection` supplies the rest.
     private enum Outcome: String, CaseIterable {
         case checked, accepted, duplicate, busy
         case unanswered = "no-reply"
@@ -58,7 +64,7 @@ package final class CallbackReceiver: Sendable {
         pinSlots = Slots(budget.pinnedPushes)
         waitingSlots = Slots(budget.waitingPushes)
         unverifiedWaitingSlots = Slots(budget.waitingPushes)
-        // The counts start at zero, or Prometheus's `increase` would miss the first of each outcome.
+        // Initialize the counts to zero so that Prometheus's `increase` sees the first occurrence of each outcome.
         let outcomes = Outcome.allCases.map(\.rawValue) + CallbackRejection.allCases.map(\.rawValue)
         currentCounts = Mutex(Dictionary(uniqueKeysWithValues: outcomes.map { ($0, 0) }))
     }
@@ -195,7 +201,9 @@ package final class CallbackReceiver: Sendable {
         return try result.get()
     }
 
-    /// Waits for a slot, and throws 503 once WeChat has timed out, or immediately if too many pushes are waiting.
+    /// Waits for a slot.
+    ///
+    /// - Throws: 503 once WeChat has timed out, or immediately if too many pushes are waiting.
     private func takeSlot(
         of slots: Slots,
         as holder: String,
@@ -256,7 +264,9 @@ package final class CallbackReceiver: Sendable {
         currentCounts.withLock { $0[label, default: 0] += 1 }
     }
 
-    /// Logs each kind of message at most once a minute per app, with one shared limit for apps without callbacks.
+    /// Logs each kind of message at most once a minute per app.
+    ///
+    /// Apps that have no callback settings share one limit.
     private func logThrottled(_ message: Message, about app: App?, from requester: Requester) {
         var metadata: Logger.Metadata = ["address": "\(requester.address)"]
         metadata["app.id"] = app.map { "\($0.id)" }

@@ -15,9 +15,9 @@ package enum CallbackRejection: String, Error, CaseIterable, Sendable {
     case noKey = "no-key"
     case wrongKey = "wrong-key"
     case wrongReceiver = "wrong-receiver"
-    /// The request names no account, like those of WeCom's smart robots, which use a different protocol.
+    /// The receiver is empty. WeCom's smart robots send such requests, but they use a different protocol.
     case noReceiver = "no-receiver"
     case wrongTime = "wrong-time"
-    /// In plain mode, the same signature has already arrived with a different body.
+    /// The signature was already used with a different body (plain mode only).
     case reusedSignature = "reused-signature"
 }

@@ -2,13 +2,15 @@ import Basics
 import HTTPServer
 import KeeperConfiguration
 
-/// Verifies that a request to an app's callback URL comes from WeChat and decrypts it, without a clock or any I/O.
+/// Verifies that a callback request comes from WeChat, and decrypts it.
+///
+/// It does no I/O and never reads the clock.
 struct CallbackVerifier {
     /// WeChat Shop (微信小店) retries a push for more than three and a half hours.
     static let maxAge = Duration.seconds(4 * 3600)
     /// A plain signature does not cover the body, so an eavesdropper could reuse it with any body until it expires.
     static let maxPlainAge = Duration.seconds(300)
-    /// The allowance for clock skew.
+    /// How far in the future a timestamp may be.
     static let maxClockSkew = Duration.seconds(300)
     private static let maxEchoBytes = 256
 
@@ -20,9 +22,10 @@ struct CallbackVerifier {
         keys = CallbackKeys(token: settings.token, aesKey: settings.aesKey, of: app)
     }
 
-    /// Returns the echo for a URL verification, which WeCom encrypts and WeChat sends in the clear in every mode.
+    /// Returns the echo string for a URL verification request.
     ///
-    /// Verification has no side effects, so its timestamp is not checked.
+    /// WeCom encrypts the string, whereas WeChat always sends it in plaintext. Verification has no side effects, so the
+    /// timestamp is not checked.
     func response(toCheck query: RequestParameters) throws(CallbackRejection) -> [UInt8] {
         guard let echo = query["echostr"] else { throw .malformed }
 
@@ -58,7 +61,9 @@ struct CallbackVerifier {
         return signature
     }
 
-    /// Returns the message in a push exactly as WeChat wrote it, verifying the signature before anything is parsed.
+    /// Returns the message in a push, exactly as WeChat wrote it.
+    ///
+    /// The signature is verified before anything is parsed.
     func message(inPush body: [UInt8], query: RequestParameters, unixSeconds: Int) throws(CallbackRejection) -> [UInt8]
     {
         _ = try checkQuery(ofPush: query, unixSeconds: unixSeconds)

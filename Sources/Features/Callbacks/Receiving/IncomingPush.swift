@@ -9,7 +9,9 @@ struct IncomingPush {
     let head: MessageHead
     /// The app's keys, for encrypting the reply.
     let keys: CallbackKeys
-    /// Set only in plain mode, where the signature does not cover the body and so may be accepted for only one body.
+    /// The signature, if the push is in plain mode.
+    ///
+    /// It does not cover the body, so we must prevent it from being reused with a different one.
     let plainSignature: String?
     /// The subscribers that want this type of message.
     private let subscribers: [Subscriber]
@@ -37,7 +39,9 @@ struct IncomingPush {
     /// The subscriber whose reply is sent to WeChat, if any.
     var replier: Subscriber? { subscribers.first { $0.replies != .never } }
 
-    /// Whether this is a virtual payment event, whose reply is a decision: WeChat retries until a reply accepts it.
+    /// Whether this is a virtual payment event.
+    ///
+    /// The reply accepts or rejects the event, and WeChat retries until it is accepted.
     ///
     /// Sources:
     /// https://developers.weixin.qq.com/miniprogram/dev/wxcloudservice/wxcloud/guide/wechatpay/virtual-payment-callback

@@ -13,12 +13,18 @@ enum PushDecision: Equatable {
     /// Respond with the subscriber's reply, or let the request time out.
     case replyOnly(Subscriber)
 
-    /// The timeout for `replyIfInTime`, which leaves time for the reply to reach WeChat within its five seconds.
+    /// The timeout for `replyIfInTime`.
+    ///
+    /// It leaves time for the reply to arrive before WeChat's five-second deadline.
     static let replyIfInTimeLimit = Duration.milliseconds(4500)
-    /// The timeout for `replyOnly`, which is below the 17 seconds after which the load balancer tries another node.
+    /// The timeout for `replyOnly`.
+    ///
+    /// It must be under 17 seconds, when the load balancer tries another node.
     static let replyOnlyLimit = Duration.seconds(15)
 
-    /// Decides from the result of storing the push, where `outcome` is nil if it could not be stored.
+    /// Chooses a response based on the result of storing the push.
+    ///
+    /// `outcome` is nil if the push could not be stored.
     init(for push: IncomingPush, storedAs outcome: Arrival.Outcome?) {
         // Queues need the event, and a plain signature must be remembered to block reuse. Any other push is stored only
         // to be listed in the console.
@@ -34,7 +40,7 @@ enum PushDecision: Equatable {
         }
     }
 
-    /// Returns the failure to report for a late reply, or nil if it was on time or no reply can have been lost.
+    /// Returns the failure to report for a late reply, or nil if it was on time or nothing was lost.
     /// - Parameter isLate: Whether we had already stopped waiting for the reply.
     static func failure(of reply: PassiveReply, to push: IncomingPush, isLate: Bool) -> DeliveryFailure? {
         guard isLate else { return nil }

@@ -33,7 +33,7 @@ struct EventsController: Sendable {
         let app = try context.app(named: context.query["appid"])
         let subscriber = try subscriber(of: app, context: context)
         let withPushes = try context.query.flag("push")
-        // A signature under an account's keys would let the client forge that account's pushes.
+        // Signing with an account's own keys would let the client forge pushes for that account.
         if withPushes, context.requester.directory.configuration.apps.contains(where: subscriber.sharesKey) {
             throw try context.requireClient().rejection(.subscriberNeedsOwnKeys(subscriber.id))
         }
@@ -51,7 +51,7 @@ struct EventsController: Sendable {
         do {
             let events = try await broker.fetch(for: subscriber, of: app, withPushes: withPushes) {
                 let limit = node.isDraining ? min(wait, Self.maxWaitWhileDraining) : wait
-                // A change may have revoked the key or ended the subscription, which the next request will find out.
+                // Stop waiting if the configuration changes, in case the key was revoked or the subscription removed.
                 let isDirectoryCurrent = node.directory.value === context.requester.directory
                 return .now < start + limit && isDirectoryCurrent && !connection.hasHungUp
             }
@@ -97,12 +97,12 @@ struct EventsController: Sendable {
 }
 
 extension Subscriber {
-    /// Whether this subscriber has the Token or the AES key with which WeChat pushes to that app.
+    /// Whether this subscriber uses the same Token or AES key as the app's WeChat account.
     fileprivate func sharesKey(with app: App) -> Bool {
         guard let account = app.callback else { return false }
         if token == account.token { return true }
         guard let aesKey, let accountKey = account.aesKey else { return false }
-        // The last character has two unused bits, so four spellings make the same key.
+        // Ignore the last character. It has two unused bits, so four different strings decode to the same key.
         return aesKey.reveal().utf8.dropLast().elementsEqual(accountKey.reveal().utf8.dropLast())
     }
 }

@@ -10,7 +10,7 @@ package struct EventsDocument: Codable, Sendable {
         package let receivedAt: String
         package let type: String
         package let message: String
-        /// Only with `push=true`.
+        /// Present only if the request has `push=true`.
         package let push: OutgoingPush?
     }
 

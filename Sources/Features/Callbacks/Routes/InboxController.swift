@@ -53,9 +53,10 @@ struct InboxController: Sendable {
         return Response(json: result)
     }
 
-    /// Finds the named subscriber, even if it or its app was removed, as long as events are waiting for it.
+    /// Finds the subscriber named in the request.
     ///
-    /// `corpid` distinguishes subscribers with the same name, if the app's name now belongs to another corporation.
+    /// This includes removed subscribers that still have waiting events. If an app's name was reused for another
+    /// corporation, `corpid` selects between subscribers with the same name.
     private func subscriber(namedIn request: Request, context: RouteContext) async throws(APIError) -> Subscriber.ID {
         let body = try await request.collectJSON(members: ["appid", "subscriber", "corpid"])
         let client = try context.requireClient()

@@ -4,21 +4,25 @@ import KeeperConfiguration
 import KeeperCore
 import Localization
 
-/// The body of `GET /inbox`, which never includes an event's content.
+/// The body of `GET /inbox`.
+///
+/// It never includes event content.
 struct InboxDocument: Encodable {
     struct Row: Encodable {
         let appid: AppID
         let name: String?
         let id: String
         let corpid: String?
-        /// Without its query, which may hold a secret.
+        /// The subscriber's URL.
+        ///
+        /// The query is omitted because it may contain a secret.
         let url: String?
         let client: String?
         let replies: String?
         let types: [String]?
         /// Whether the subscriber is no longer configured, but still has events waiting.
         let removed: Bool
-        /// Why it cannot fetch its events.
+        /// The reason a pull subscriber cannot fetch its events, if any.
         let problem: String?
         let backlog: Int
         let oldestAt: String?
@@ -45,14 +49,14 @@ struct InboxDocument: Encodable {
     /// How much of `node.inbox-size` this node's outbox uses.
     let bytes: Int
     let maxBytes: Int
-    /// How much of their budget in Redis the queues use.
+    /// How much of the Redis budget the queues use.
     let queueBytes: Int?
     let maxQueueBytes: Int?
     /// How many of a cluster's events exist only on a node's disk.
     let spooled: Int
     /// Why the figures are incomplete.
     let error: String?
-    /// The largest backlog first.
+    /// The subscribers, largest backlog first.
     let subscribers: [Row]
     let subscriberCount: Int
     let recent: [Event]
@@ -94,7 +98,9 @@ struct InboxDocument: Encodable {
         }
     }
 
-    /// Clients come and go at run time, so the configuration cannot check this.
+    /// Checks that a pull subscriber's client exists and has access.
+    ///
+    /// Clients can change at run time, so this cannot be checked when the configuration is loaded.
     private static func problem(of subscriber: Subscriber, in directory: Directory) -> Localized? {
         guard let id = subscriber.client else { return nil }
         if let client = directory.client(id: id), client.can(.listen), client.mayUse(subscriber.id.app) { return nil }

@@ -5,7 +5,7 @@ import Storage
 import Synchronization
 import Threads
 
-/// Keeps each event on this node's disk until its subscriber has it, and shares it through Redis where possible.
+/// Keeps each event on this node's disk until it is delivered, and shares it through Redis where possible.
 ///
 /// This is a transactional outbox. A row is offered to Redis, and the reply decides what happens to it:
 ///
@@ -13,7 +13,7 @@ import Threads
 /// - Redis has queued the event: the row stays, and `Relay` checks on it until one of the other cases applies.
 /// - Redis is full, fails or is not configured: this node delivers the event itself, or offers it again later.
 ///
-/// So an event survives any loss in Redis, at the price of a duplicate if its receipt is lost.
+/// Events therefore survive data loss in Redis. If a receipt is lost, the event may be delivered twice.
 final class EventStore: Sendable {
     private struct State {
         /// The events that this node is delivering.
@@ -22,7 +22,7 @@ final class EventStore: Sendable {
         var isRedisReachable = true
     }
 
-    /// WeChat waits five seconds, and the disk and the replying subscriber need their share.
+    /// Leaves most of WeChat's five-second timeout for the disk write and the subscriber's reply.
     private static let redisTimeout = Duration.milliseconds(500)
 
     let outbox: Outbox
@@ -47,7 +47,7 @@ final class EventStore: Sendable {
                 return batch.map { _ in .failure(error) }
             }
         }
-        // If either of these fails, the rows come due again by themselves. That can repeat an event, but not lose one.
+        // Errors are safe to ignore here, because the rows become due again. At worst, an event is delivered twice.
         diskChanges = Batcher { batch in
             try? await outbox.apply(Array(batch.joined()))
             return batch.map { _ in }
@@ -58,10 +58,10 @@ final class EventStore: Sendable {
         }
     }
 
-    /// Why the last write of new events failed; nil if it succeeded.
+    /// The error from the last attempt to store events, or nil if it succeeded.
     var diskError: StoreError? { state.withLock { $0.diskError } }
 
-    /// Updates `diskError` with a write that adds nothing.
+    /// Performs a test write and updates `diskError`.
     func testDisk() async {
         do {
             _ = try await outbox.add([])
@@ -71,17 +71,17 @@ final class EventStore: Sendable {
         }
     }
 
-    /// While Redis is known to be unreachable, neither pushes nor deliveries wait for it.
+    /// Records whether Redis is reachable, so that pushes and deliveries can skip it during an outage.
     func setRedisReachable(_ isReachable: Bool) {
         state.withLock { $0.isRedisReachable = isReachable }
     }
 
     var reachableQueue: SharedQueue? { state.withLock { $0.isRedisReachable } ? shared : nil }
 
-    /// Nil while there is no point in offering events.
+    /// The shared queue, or nil if Redis is unreachable or the budget is suspended.
     var acceptingQueue: SharedQueue? { shared?.budget.isSuspended == true ? nil : reachableQueue }
 
-    /// Encrypts all rows with the current secret, so that the older ones can be removed from the configuration.
+    /// Re-encrypts all rows with the current secret, so that old secrets can be removed from the configuration.
     func reencryptOutbox() async {
         guard keyring.secondary != nil else { return }
         var position: Int? = 0
@@ -94,10 +94,10 @@ final class EventStore: Sendable {
 
     /// Syncs a push to disk and offers it to Redis, or returns nil if the disk fails.
     ///
-    /// After `claimed`, deliver the event to the replier and call `settle`.
+    /// If the result is `claimed`, deliver the event to the replier and call `settle`.
     func store(_ arrival: Arrival) async -> Arrival.Outcome? {
         var queue = acceptingQueue
-        // This comes before the disk, or a crash in between could leave a forged event there.
+        // Check the signature before writing to disk. Otherwise a crash could leave a forged event in the outbox.
         if let signature = arrival.signature {
             do {
                 let isUnused = try await queue?.use(signature, before: .now + Self.redisTimeout)
@@ -129,7 +129,7 @@ final class EventStore: Sendable {
         if needsQueue, newOnDisk.isEmpty { return .duplicate }
 
         var newEverywhere = newOnDisk
-        // A push that no subscriber queues is offered too, for the list of recent events.
+        // Offer the push even if no subscriber queues it, so that it appears in the list of recent events.
         if let queue {
             newEverywhere = await offerFirstTime(newOnDisk, of: arrival, to: queue)
         }
@@ -139,9 +139,9 @@ final class EventStore: Sendable {
         return claimed.isEmpty ? .stored : .claimed
     }
 
-    /// Returns the events that Redis did not know from another node.
+    /// Offers new events to Redis, and returns the ones that no other node has already received.
     ///
-    /// Their rows are already marked as offered.
+    /// Their rows must already be marked as offered.
     private func offerFirstTime(
         _ events: [StoredEvent],
         of arrival: Arrival,
@@ -170,7 +170,9 @@ final class EventStore: Sendable {
 
     // MARK: Deliveries
 
-    /// Offers claimed rows to Redis, records the reply, and returns those that Redis has not taken, still claimed.
+    /// Offers claimed rows to Redis and records the result.
+    ///
+    /// - Returns: The events that Redis did not accept. They remain claimed.
     func offerReturningRejected(_ events: [StoredEvent]) async -> [StoredEvent] {
         guard !events.isEmpty, let queue = acceptingQueue else { return events }
         let reply = try? await queue.offer(events.map(keyring.reencrypted), subscriberCount: subscriberCount)
@@ -190,28 +192,30 @@ final class EventStore: Sendable {
         return rejected
     }
 
-    /// Notes that this node is delivering these claimed events, and returns those that it was not delivering already.
+    /// Marks claimed events as in flight on this node, and returns the ones that were not already in flight.
     func register(_ events: [StoredEvent]) -> [StoredEvent] {
         state.withLock { state in
             events.filter { state.claims.insert($0.key).inserted }
         }
     }
 
-    /// Extends the claims on all registered events, which has to be done every second.
+    /// Extends the claims on all registered events.
+    ///
+    /// Call this every second.
     func renewClaims() async {
         let claims = state.withLock { $0.claims }
         guard !claims.isEmpty else { return }
         await record(claims.map { .postponed($0, by: Claim.nodeDuration) })
     }
 
-    /// Ends the claim on a registered event, and schedules a retry unless it was delivered.
+    /// Releases the claim on a registered event, and schedules a retry unless it was delivered.
     func settle(_ event: StoredEvent, isDelivered: Bool) async {
         let delay = StoredEvent.backoff(receivedAt: event.receivedAt, now: .now)
         await record([isDelivered ? .delivered(event.key) : .postponed(event.key, by: delay)])
         state.withLock { _ = $0.claims.remove(event.key) }
     }
 
-    /// Writes to the disk and to Redis, wherever the events were claimed: both may have a copy.
+    /// Writes settlements to both the disk and Redis, because either may hold a copy of the event.
     private func record(_ settlements: [Settlement]) async {
         async let onDisk: Void = apply(settlements.map(Outbox.Change.settle))
         if reachableQueue != nil {
@@ -229,9 +233,9 @@ final class EventStore: Sendable {
 
     // MARK: Pull subscribers
 
-    /// Claims events for a client.
+    /// Claims events for a pull subscriber.
     ///
-    /// In a cluster they come only from Redis, because it may acknowledge at any node.
+    /// In a cluster, events are claimed only from Redis, because the client may acknowledge them on any node.
     func claimForClient(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
         guard let shared else { return try await outbox.claim(claim, from: subscriber) }
         return try await shared.claim(claim, from: subscriber)

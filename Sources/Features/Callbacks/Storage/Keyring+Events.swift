@@ -4,7 +4,7 @@ import KeeperConfiguration
 package import KeeperCore
 import Storage
 
-/// What the console shows of an event: everything but its content.
+/// The event metadata shown in the console.
 package struct EventNote: Codable, Sendable {
     package let id: String
     package let app: AppID
@@ -12,15 +12,16 @@ package struct EventNote: Codable, Sendable {
     package let receivedAt: Date
 }
 
-/// Names and encrypts events, so that neither the disk nor Redis reveals their content or can forge one.
+/// Derives event ids and encrypts events, so that access to the disk or Redis is not enough to read or forge them.
 extension Keyring {
     private static let noteContext = "note"
     private static let reportContext = "report"
     private static let idSize = 16
 
-    /// An event is identified by all its bytes.
+    /// Encrypts a push for storage.
     ///
-    /// Tencent advises sender and time, but different events share those.
+    /// The event id is a hash of the whole message. Tencent recommends deduplicating by sender and time, but distinct
+    /// events can share both.
     func encrypt(_ push: IncomingPush, receivedAt time: Date) -> Arrival {
         let app = push.app.id
         let id = hash("event \(app) ".utf8 + push.message)
@@ -38,14 +39,14 @@ extension Keyring {
         return arrival
     }
 
-    /// Nil unless one of our secrets encrypted it for this account.
+    /// Decrypts an event's message, or returns nil if it was encrypted with an unknown secret or for another account.
     func decryptMessage(in event: StoredEvent) -> [UInt8]? {
         decrypt(base64: event.encryptedMessage, context: Self.context(of: event))
     }
 
-    /// The event under the primary secret.
+    /// Returns the event encrypted with the primary secret.
     ///
-    /// Other nodes may lack a secondary one, such as that of a former single node.
+    /// Other nodes may not have our secondary secrets, such as the one this node used before joining the cluster.
     func reencrypted(_ event: StoredEvent) -> StoredEvent {
         guard let message = secondary?.decryptMessage(in: event) else { return event }
         var event = event

@@ -7,18 +7,18 @@ import Storage
 
 /// The events that this node has acknowledged to WeChat, in `outbox.sqlite`, with one row for each subscriber.
 ///
-/// A row stays until there is evidence that the subscriber has the event, or until it is discarded or dropped at this
-/// node's limits. An *offered* row is believed to be in Redis, and is due when that has to be checked again. Any other
-/// row is due when it should be delivered or offered.
+/// A row stays until its delivery is confirmed, or until it is discarded or dropped at this node's limits. An *offered*
+/// row is assumed to be in Redis, and becomes due when it is time to verify that. Any other row is due when it should
+/// be delivered or offered.
 ///
-/// Every method throws after three seconds, and may then still take effect.
+/// Every method times out after three seconds. An operation that timed out may still take effect.
 struct Outbox: Sendable {
     enum Change: Sendable {
         /// `delivered` replaces the row with a receipt. `postponed` does not affect an offered row.
         case settle(Settlement)
         /// Redis has the event. Check again after the delay.
         case markOffered(StoredEvent.Key, checkAfter: Duration)
-        /// Redis does not have the event, so an offered row is due at once.
+        /// Redis does not have the event. If the row was marked as offered, it becomes due immediately.
         case markNotOffered(StoredEvent.Key)
     }
 
@@ -29,21 +29,21 @@ struct Outbox: Sendable {
     }
 
     struct Summary: Sendable {
-        /// Identifies the file, whatever the node is called.
+        /// Identifies the file independently of the node's name.
         var id: String
         /// An estimate of the space that rows and receipts take.
         var bytes = 0
         var queues: [Subscriber.ID: QueueReport] = [:]
-        /// When a damaged or foreign file was last set aside.
+        /// When a damaged or unrecognized file was last moved aside.
         var damagedAt: Date?
     }
 
-    /// 微信小店 repeats a push for more than three and a half hours, and a timestamp is valid for four.
+    /// WeChat Shop (微信小店) retries a push for more than 3.5 hours, and we accept timestamps up to 4 hours old.
     private static let receiptTTL = Duration.seconds(5 * 3600)
     private static let receiptBytes = 128
-    /// What a row costs beyond its message, in bytes.
+    /// The size of a row in bytes, excluding its message.
     private static let rowOverhead = 256
-    /// More than one call to `add` can bring: a hundred pushes for 32 subscribers each.
+    /// Exceeds the number of rows that one call to `add` can insert (100 pushes with 32 subscribers each).
     private static let maxRemovals = 4000
     private static let maxNotes = 100
 
@@ -79,7 +79,9 @@ struct Outbox: Sendable {
         CREATE TABLE note (position INTEGER PRIMARY KEY, text TEXT NOT NULL);
         """
 
-    /// Beyond this size, the largest queue loses its oldest events.
+    /// The size limit.
+    ///
+    /// When it is exceeded, the oldest events in the largest queue are dropped.
     let maxBytes: Int
     private let database: NodeDatabase
 
@@ -103,10 +105,11 @@ struct Outbox: Sendable {
 
     /// Syncs up to a hundred arrivals to disk, or tests the disk if there are none.
     ///
-    /// Pass `isOffered` for an arrival that is about to be offered. Otherwise the row of its replier is stored claimed.
+    /// Pass `isOffered` for an arrival that is about to be offered. Otherwise the replier's row is claimed as it is
+    /// inserted.
     func add(_ arrivals: [(arrival: Arrival, isOffered: Bool)]) async throws(StoreError) -> [Addition] {
         try await database.write(.durableAddition) { db in
-            // A test has to write something, or a broken disk would pass it.
+            // Force a write, so that the test fails if the disk is broken.
             if arrivals.isEmpty {
                 try db.execute(sql: "PRAGMA user_version = 1")
             }
@@ -161,7 +164,7 @@ struct Outbox: Sendable {
         )
     }
 
-    /// Copies the events of another file, up to the first that cannot be read.
+    /// Copies events from another database, stopping at the first unreadable row.
     @Sendable private static func salvage(from old: Database, into new: Database) throws {
         let rows = try Row.fetchCursor(old, sql: "SELECT * FROM event ORDER BY position")
         while let row = try rows.next() {
@@ -175,7 +178,7 @@ struct Outbox: Sendable {
 
     // MARK: Delivering
 
-    /// The subscribers that have a due row which is not offered.
+    /// Returns the subscribers that have due rows, ignoring offered rows.
     func subscribersWithDueEvents() async throws(StoreError) -> Set<Subscriber.ID> {
         let sql = """
             SELECT name FROM queue
@@ -230,7 +233,7 @@ struct Outbox: Sendable {
         }
     }
 
-    /// Applies the changes in order, and ignores those for rows that do not exist.
+    /// Applies the changes in order, skipping any that refer to missing rows.
     func apply(_ changes: [Change]) async throws(StoreError) {
         guard !changes.isEmpty else { return }
         try await database.write(.removal) { db in
@@ -259,9 +262,11 @@ struct Outbox: Sendable {
         }
     }
 
-    // MARK: Operating
+    // MARK: Maintenance
 
-    /// Makes the subscribers' rows due, except those that are due within a node's claim anyway.
+    /// Makes the subscribers' rows due immediately.
+    ///
+    /// Rows that are due within `Claim.nodeDuration` are skipped, because they may be in flight.
     func retryNow(_ subscribers: [Subscriber.ID]) async throws(StoreError) {
         guard !subscribers.isEmpty else { return }
         try await database.write(.removal) { db in
@@ -278,7 +283,7 @@ struct Outbox: Sendable {
             let heldCount = try db.number("SELECT held FROM queue WHERE name = ?", queue)
             return (heldCount, try db.number("SELECT held - offered FROM queue WHERE name = ?", queue))
         }
-        // One transaction for a large backlog would keep pushes waiting for seconds.
+        // Delete in batches. A single large transaction would block pushes for seconds.
         for removedCount in stride(from: 0, to: heldCount, by: Self.maxRemovals) {
             let limit = min(heldCount - removedCount, Self.maxRemovals)
             try await database.write(.removal) {
@@ -288,7 +293,9 @@ struct Outbox: Sendable {
         return unqueuedCount
     }
 
-    /// Replaces the messages of the next hundred rows, and returns the position to continue after, or nil at the end.
+    /// Transforms the messages in the next 100 rows.
+    ///
+    /// - Returns: The position to pass to the next call, or nil if there are no more rows.
     func rewrite(
         after position: Int,
         with transform: @escaping @Sendable (StoredEvent) -> StoredEvent
@@ -341,7 +348,7 @@ struct Outbox: Sendable {
         }
     }
 
-    /// The notes of the last hundred events, newest first.
+    /// Returns the notes for the last 100 events, newest first.
     func recentNotes() async throws(StoreError) -> [String] {
         try await database.read { try String.fetchAll($0, sql: "SELECT text FROM note ORDER BY position DESC") }
     }
@@ -362,7 +369,9 @@ struct Outbox: Sendable {
         try db.run("REPLACE INTO receipt (name, expiry) VALUES (?, ?)", name, time(in: receiptTTL))
     }
 
-    /// Receipts may take a quarter of the size limit, beyond which the oldest are dropped early.
+    /// Drops expired receipts.
+    ///
+    /// If receipts take up more than a quarter of the size limit, the oldest are dropped early.
     private func dropOldReceipts(in db: Database) throws {
         let maxCount = maxBytes / 4 / Self.receiptBytes
         try db.run("DELETE FROM receipt WHERE position <= (SELECT max(position) FROM receipt) - ?", maxCount)
@@ -373,7 +382,7 @@ struct Outbox: Sendable {
     }
 
     private static func byteCount(of db: Database) throws -> Int {
-        // Receipts leave in the order in which they came, so their positions give their number without a scan.
+        // Receipts are deleted in insertion order, so we can count them from their positions without a scan.
         let receiptCount = try db.number(
             "SELECT (SELECT max(position) FROM receipt) - (SELECT min(position) FROM receipt) + 1"
         )
@@ -390,7 +399,7 @@ struct Outbox: Sendable {
         }
     }
 
-    /// Drops a queue's oldest events, and returns how many.
+    /// Drops a queue's oldest events, counts them as lost, and returns the number dropped.
     @discardableResult
     private static func lose(
         upTo limit: Int,
@@ -443,13 +452,13 @@ extension QueueReport {
     }
 }
 
-// The same few statements run for every event, so these keep them prepared.
+// Helpers that cache prepared statements, since the same few run for every event.
 extension Database {
     fileprivate func run(_ sql: String, _ arguments: any DatabaseValueConvertible...) throws {
         try cachedStatement(sql: sql).execute(arguments: StatementArguments(arguments))
     }
 
-    /// Zero if there is no row, or its value is null.
+    /// Fetches an integer, or returns zero if there is no row or the value is null.
     fileprivate func number(_ sql: String, _ arguments: any DatabaseValueConvertible...) throws -> Int {
         try Int.fetchOne(cachedStatement(sql: sql), arguments: StatementArguments(arguments)) ?? 0
     }

@@ -2,14 +2,14 @@ import FoundationEssentials
 import KeeperConfiguration
 import Synchronization
 
-/// Reconciles the outbox with Redis: it checks on the offered rows, and offers the others.
+/// Reconciles the outbox with Redis by checking offered rows and offering the rest.
 ///
-/// This is the only recovery path. It serves after a flush, a restart, a failover, an eviction, a restored backup,
-/// a new secret, and when a single node joins a cluster.
+/// This is the only recovery path. It handles a flush, a restart, a failover, an eviction, a restored backup, a new
+/// secret, and a single node joining a cluster.
 final class Relay: Sendable {
     private static let checkBatchSize = 500
     private static let offerBatchSize = 100
-    /// How long a queue that has rejected events is left alone, so that a large backlog does not become a large load.
+    /// How long to back off after a queue rejects events, so that a large backlog does not overload Redis.
     private static let fullQueueBackoff = Duration.seconds(3)
 
     private let store: EventStore
@@ -21,11 +21,11 @@ final class Relay: Sendable {
         self.directory = directory
     }
 
-    /// The subscribers whose queue did not take the last offer.
+    /// The subscribers whose queues rejected the last offer.
     var fullQueues: Set<Subscriber.ID> { Set(rejectedAt.withLock { $0.keys }) }
 
     /// Handles every row that is due.
-    /// - Parameter unreadable: The subscribers with an entry that does not decrypt. Their events are sent again.
+    /// - Parameter unreadable: The subscribers with an entry that cannot be decrypted. Their events are sent again.
     func reconcile(unreadable: Set<Subscriber.ID>) async {
         while !Task.isCancelled, await checkBatch(unreadable: unreadable) {}
 
@@ -44,8 +44,8 @@ final class Relay: Sendable {
             return false
         }
         let keys = rows.map(\.key)
-        // A removed subscriber's events would take room from the others. Each node withdraws only its own, so one whose
-        // configuration lags behind cannot empty the queue of a new subscriber.
+        // Withdraw events for removed subscribers to free up space. Each node withdraws only its own events, so a node
+        // with an outdated configuration cannot empty a new subscriber's queue.
         try? await store.reachableQueue?.withdraw(keys.filter { directory.value.subscriber($0.subscriber) == nil })
         let reply = try? await store.reachableQueue?.statuses(of: keys)
 
@@ -58,9 +58,9 @@ final class Relay: Sendable {
         return rows.count == Self.checkBatchSize
     }
 
-    /// Returns false as soon as Redis does not take an event.
+    /// Offers a subscriber's due rows, and returns false as soon as Redis rejects one.
     private func offerDueRows(of subscriber: Subscriber.ID) async -> Bool {
-        // The backlog of a removed subscriber would only take room from the others.
+        // Skip removed subscribers, whose events would only waste space in Redis.
         guard directory.value.subscriber(subscriber) != nil else { return true }
 
         let claim = Claim(limit: Self.offerBatchSize, first: .retries)

@@ -6,20 +6,21 @@ import RedisClient
 package import Storage
 import Synchronization
 
-/// The cluster's queues in Redis, through which nodes share deliveries and serve pull subscribers: see `queue.lua`.
+/// The Redis queues that nodes use to share deliveries and serve pull subscribers.
 ///
-/// They are small and disposable. A full queue rejects events and never evicts one, and the nodes' outboxes refill
-/// whatever Redis loses. Each method runs at most once, and may have taken effect if it times out.
+/// The queues are implemented in `queue.lua`, and are small and disposable. A full queue rejects new events rather than
+/// evicting old ones, and the nodes' outboxes refill whatever Redis loses. Each method runs at most once, and may have
+/// taken effect if it times out.
 package final class SharedQueue: Sendable {
-    /// What Redis knows about an event.
+    /// An event's status in Redis.
     enum Status: String {
-        /// The subscriber has it.
+        /// The event has been delivered.
         case done
-        /// It was already in the queue.
+        /// The event was already queued.
         case queued
-        /// This offer put it there.
+        /// The event was added by this offer.
         case added
-        /// It is not in the queue. After an offer, this means that the queue is full.
+        /// The event is not in the queue. After an offer, this means that the queue is full.
         case missing
     }
 
@@ -32,18 +33,18 @@ package final class SharedQueue: Sendable {
 
         struct Report {
             let outbox: String
-            /// By Redis's clock.
+            /// The report's age, according to Redis's clock.
             let age: Duration
             let text: String
         }
 
         static let maxQueues = 500
 
-        /// What events and receipts take of the budget.
+        /// The space used by events and receipts.
         var bytes = 0
-        /// The largest, up to `maxQueues`.
+        /// The largest queues, up to `maxQueues`.
         var queues: [Subscriber.ID: Queue] = [:]
-        /// As they were before this exchange, so the caller's own is its previous one.
+        /// The reports from before this exchange, including the caller's previous report.
         var reports: [Report] = []
         /// When each queue was last deleted because its keys were inconsistent, by Redis's clock.
         var losses: [Subscriber.ID: Date] = [:]
@@ -51,17 +52,19 @@ package final class SharedQueue: Sendable {
 
     private static let script = LuaScript(PackageResources.queue_lua)
     private static let timeout = Duration.seconds(3)
-    /// Longer than any failing script waits to be tried again, so that the alarm does not flap.
+    /// Exceeds the longest script retry interval, so that the alarm does not flap.
     private static let rejectionTTL = Duration.seconds(10)
 
-    /// A missed deadline closes its connection, so the short deadlines of pushes have one to themselves.
+    /// A dedicated connection for pushes.
+    ///
+    /// They have short deadlines, and a missed deadline closes the connection.
     private let pushConnection: FeatureConnection
     private let connection: FeatureConnection
     private let prefix: String
     private let currentBudget: @Sendable () -> RedisBudget
     private let lastRejection = Mutex<(error: StoreError, at: ContinuousClock.Instant)?>(nil)
 
-    /// Makes a queue that works for as long as `session` is open.
+    /// Creates a queue that is usable until `session` closes.
     package convenience init(in session: RedisSession) {
         self.init(in: session, name: "events") { session.budget.value }
     }
@@ -73,7 +76,9 @@ package final class SharedQueue: Sendable {
         currentBudget = budget
     }
 
-    /// Takes an event through scratch keys, as `wxkeeper check --live` does, and throws if Redis rejects a command.
+    /// Queues, claims and settles a test event under temporary keys, for `wxkeeper check --live`.
+    ///
+    /// - Throws: If Redis rejects a command.
     package static func check(in session: RedisSession) async throws(StoreError) {
         let queue = SharedQueue(in: session, name: "check:\(UInt32.random(in: 0 ... .max))") { session.budget.value }
         let subscriber = Subscriber.ID(app: AppID("check"), name: "check")
@@ -96,7 +101,7 @@ package final class SharedQueue: Sendable {
 
     var budget: RedisBudget { currentBudget() }
 
-    /// The error with which Redis has rejected a script in the last few seconds.
+    /// The error that Redis returned, if it rejected a script in the last few seconds.
     var recentRejection: StoreError? {
         guard let rejection = lastRejection.withLock({ $0 }), .now < rejection.at + Self.rejectionTTL else {
             return nil
@@ -114,10 +119,10 @@ package final class SharedQueue: Sendable {
     /// Queues the events that have neither an entry nor a receipt, as far as the budget allows.
     ///
     /// - Parameters:
-    ///   - replier: If its event is added, this node has a claim on it.
-    ///   - note: For `recentNotes`. It is kept unless the push is a repeat.
+    ///   - replier: The subscriber whose event is claimed for this node as it is added.
+    ///   - note: The entry to add to `recentNotes`, unless the push is a duplicate.
     ///   - subscriberCount: How many subscribers share the budget.
-    ///   - deadline: For a push that is waiting for its response.
+    ///   - deadline: The deadline to use if WeChat is waiting for a response.
     func offer(
         _ events: [StoredEvent],
         replier: Subscriber.ID? = nil,
@@ -141,13 +146,13 @@ package final class SharedQueue: Sendable {
         return try Self.statuses(in: reply, count: keys.count)
     }
 
-    /// Takes events out of their queues without leaving receipts.
+    /// Removes events from their queues without leaving receipts.
     func withdraw(_ keys: [StoredEvent.Key]) async throws(StoreError) {
         guard !keys.isEmpty else { return }
         try await run("withdraw", keys.flatMap { [$0.subscriber.queueName, $0.id] })
     }
 
-    /// Remembers a signature, and returns false if it has already come with another body.
+    /// Records a signature, and returns false if it was already used with a different body.
     func use(_ signature: Arrival.Signature, before deadline: ContinuousClock.Instant) async throws(StoreError) -> Bool
     {
         try await run("useSignature", [signature.alone, signature.withBody], before: deadline) != .integer(0)
@@ -174,7 +179,9 @@ package final class SharedQueue: Sendable {
         }
     }
 
-    /// Leaves a receipt for each delivered event that was queued, and for the others if the budget allows.
+    /// Records delivery results.
+    ///
+    /// A delivered event always gets a receipt if it was queued. Otherwise it gets one only if the budget allows.
     func settle(_ settlements: [Settlement]) async throws(StoreError) {
         let arguments = settlements.flatMap { settlement in
             switch settlement {
@@ -190,9 +197,11 @@ package final class SharedQueue: Sendable {
         try await run("acknowledge", [subscriber.queueName] + ids)
     }
 
-    // MARK: Operating
+    // MARK: Maintenance
 
-    /// Makes up to 5 000 of a subscriber's events due, except those that are due within a node's claim anyway.
+    /// Makes up to 5,000 of a subscriber's events due immediately.
+    ///
+    /// Events that are due within `Claim.nodeDuration` are skipped, because they may be in flight.
     func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
         try await run("retryNow", [subscriber.queueName, "\(Claim.nodeDuration.milliseconds)"])
     }
@@ -234,7 +243,7 @@ package final class SharedQueue: Sendable {
         try await run("replaceReport", [report.outbox, "\(report.age.milliseconds)", report.text, maxRunningAge])
     }
 
-    /// The notes of the last hundred events, newest first.
+    /// Returns the notes for the last 100 events, newest first.
     func recentNotes() async throws(StoreError) -> [String] {
         try await run("notes").elements.map(\.text)
     }
@@ -271,6 +280,6 @@ package final class SharedQueue: Sendable {
 }
 
 extension RedisReply {
-    /// Zero for a reply of another type.
+    /// The integer value, or zero if the reply is not an integer.
     fileprivate var number: Int { Int(integer ?? 0) }
 }

@@ -3,7 +3,7 @@ import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 
-/// One subscriber's copy of an event, as it waits on disk and in Redis.
+/// One subscriber's copy of an event, as stored on disk and in Redis.
 struct StoredEvent: Equatable, Identifiable, Sendable {
     struct Key: Hashable {
         let subscriber: Subscriber.ID
@@ -21,27 +21,28 @@ struct StoredEvent: Equatable, Identifiable, Sendable {
 
     var key: Key { Key(subscriber: subscriber, id: id) }
 
-    /// How long an event waits for its next attempt or check: half its age, but at least a second.
+    /// Returns the delay before an event's next attempt or check.
     ///
-    /// The longest wait leaves a margin below the 30 seconds that we promise.
+    /// The delay is half the event's age, and at least one second. It is capped safely below the documented maximum of
+    /// 30 seconds.
     static func backoff(receivedAt: Date, now: Date) -> Duration {
         let age = Duration.seconds(now.timeIntervalSince(receivedAt))
         return min(max(age / 2, .seconds(1)), .seconds(25))
     }
 }
 
-/// A push on its way into storage.
+/// A push that is ready to be stored.
 struct Arrival: Sendable {
     enum Outcome {
         case stored
         /// Stored, and claimed by this node for `replier`.
         case claimed
         case duplicate
-        /// Its signature has already come with another body, so nothing was stored.
+        /// The signature was already used with a different body, so nothing was stored.
         case reusedSignature
     }
 
-    /// Keyed hashes that tie a plain-mode signature to the first body that it came with.
+    /// Keyed hashes that bind a plain-mode signature to the first body it was used with.
     struct Signature {
         let alone: String
         let withBody: String
@@ -59,7 +60,7 @@ struct Arrival: Sendable {
 
 /// A request to take due events from a queue.
 ///
-/// They are hidden from other claims until `duration` has passed.
+/// Claimed events are hidden from other claims until `duration` has passed.
 struct Claim {
     enum Kind: String {
         case new
@@ -67,26 +68,28 @@ struct Claim {
         case retries
     }
 
-    /// A node renews its claims every second, so those of a node that has died expire quickly.
+    /// Nodes renew their claims every second, so this can be short enough to recover quickly from a crash.
     static let nodeDuration = Duration.seconds(5)
     static let clientDuration = Duration.seconds(60)
-    /// A claim stops at the first event that exceeds this.
+    /// A claim stops taking events once their total size reaches this limit.
     static let maxBytes = 1 << 20
 
     var limit: Int
     var duration = nodeDuration
     /// The kind to take first: new events in arrival order, or retries by due time.
     ///
-    /// The other kind fills up the claim.
+    /// Any remaining capacity goes to the other kind.
     var first = Kind.new
 }
 
-/// The end of a delivery attempt, or the renewal of its claim.
+/// The result of a delivery attempt, or a claim renewal.
 enum Settlement: Sendable {
     case delivered(StoredEvent.Key)
     case postponed(StoredEvent.Key, by: Duration)
 
-    /// An event that is due later than this is made due at once, because a clock must have been set back.
+    /// The longest valid delay.
+    ///
+    /// A longer one means that a clock was set back, so the event is made due immediately.
     static let maxDelay = Duration.seconds(120)
 }
 
@@ -94,7 +97,9 @@ extension Subscriber.ID {
     /// `APPID/NAME`, followed by `/CORPID` for WeCom.
     var queueName: String { [app.rawValue, name, corporation].compactMap(\.self).joined(separator: "/") }
 
-    /// Nil unless the text, which may come from anyone who can write to Redis, has that form.
+    /// Parses a queue name, or returns nil if it is malformed.
+    ///
+    /// The name is untrusted, because any Redis client could have written it.
     init?(queueName: String) {
         let parts = queueName.utf8.split(separator: UInt8(ascii: "/")).map { String(utf8: $0) }
         guard (2...3).contains(parts.count), parts.allSatisfy({ $0.isName() }) else { return nil }

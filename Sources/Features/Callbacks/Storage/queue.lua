@@ -23,17 +23,17 @@ local MAX_AGE = 3 * 86400 * 1000
 local LOSS_LIFE = 3600 * 1000
 local RECEIPT_LIFE, MIN_RECEIPT_LIFE = 5 * 3600 * 1000, 5 * 60 * 1000
 
--- What Redis allocates, rounded up. An event costs more than its receipt, so acknowledging always frees space.
+-- Estimated Redis memory usage, rounded up. An event costs more than its receipt, so acknowledging always frees space.
 local RECEIPT_BYTES, EVENT_OVERHEAD, QUEUE_OVERHEAD, ALLOCATOR_FACTOR = 144, 512, 1024, 1.25
 
 local MAX_CLAIM_BYTES, MAX_TEXT_BYTES = 1024 * 1024, 512 * 1024
-local MAX_CHANGES = 5000 -- For one script, which blocks Redis and with it the lease.
+local MAX_CHANGES = 5000 -- Per script, because a long script would block lease renewals.
 local MAX_REPORTED_QUEUES, MAX_REPORTS, MAX_NOTES = 500, 64, 100
 
--- The member of `sizesKey` for all queues together. It shares their key, so it cannot be evicted without them.
+-- The member of `sizesKey` that holds the total. It lives in the same key so that it cannot be evicted separately.
 local TOTAL = '*'
 
--- Lua would write a large number with an exponent.
+-- Formats an integer. By default, Lua would write a large number with an exponent.
 local function digits(number)
   return string.format('%.0f', number)
 end
@@ -70,7 +70,8 @@ local function deleteQueue(queue)
   redis.call('ZREM', sizesKey, queue.name)
 end
 
--- Records the time, because a stopped node cannot refill the queue, and the others must report its events.
+-- Deletes a queue and records when it was lost. A stopped node cannot refill the queue, so the other nodes need to
+-- report its events as stranded.
 local function loseQueue(queue)
   deleteQueue(queue)
   redis.call('ZADD', lossesKey, digits(now), queue.name)
@@ -96,7 +97,7 @@ local function openQueue(name)
   return queue
 end
 
--- Every script ends with this, which also rebuilds `dueKey` after an eviction.
+-- Updates `dueKey` at the end of every script. This also rebuilds it after an eviction.
 local function indexOpenQueues()
   for name, queue in pairs(openQueues) do
     local earliest = lowestScore(queue.due)
@@ -147,7 +148,7 @@ local function usedBytes()
   return size(TOTAL) + redis.call('ZCARD', receiptsKey) * RECEIPT_BYTES
 end
 
--- Returns whether the budget has room for so many bytes, after dropping old receipts if that helps.
+-- Returns whether `bytes` fits in the budget. Drops old receipts if that would free enough space.
 local function makeRoom(bytes)
   local excessReceipts = math.ceil((usedBytes() + bytes - budget) / RECEIPT_BYTES)
   if excessReceipts <= 0 then return true end
@@ -168,12 +169,12 @@ local function status(queue, id)
   return contains(queue, id) and 'queued' or 'missing'
 end
 
--- `claimDuration` is '' for an event that waits in line.
+-- `claimDuration` is '' to queue the event without claiming it.
 local function offer(subscriberCount, name, id, receivedAt, claimDuration, text)
   local queue = openQueue(name)
   local found = status(queue, id)
   if found == 'queued' then
-    -- This repairs an entry that no longer decrypts.
+    -- Overwrite the message, in case the stored copy can no longer be decrypted.
     resize(queue, eventBytes(#text) - eventBytes(redis.call('HSTRLEN', queue.texts, id)))
     redis.call('HSET', queue.texts, id, text)
   end
@@ -204,7 +205,7 @@ local function groups(skipped, count)
   end
 end
 
--- An empty text stands for that of the previous event, so that a push for many subscribers is sent once.
+-- An empty text means "same as the previous event", so that a message for many subscribers is sent only once.
 function scripts.offer(subscriberCount, note)
   local statuses, previousText, isRepeat = {}, '', false
   for name, id, receivedAt, claimDuration, text in groups(2, 5) do
@@ -225,7 +226,7 @@ function scripts.check()
   for name, id in groups(0, 2) do
     local queue = openQueue(name)
     local found = status(queue, id)
-    -- Redis's clock may have gone back, as in a failover.
+    -- Redis's clock may have jumped backwards, for example after a failover.
     if found == 'queued' and score(queue.due, id) > now + MAX_DELAY then
       redis.call('ZADD', queue.due, digits(now), id)
     end
@@ -255,7 +256,7 @@ function scripts.claim(name, duration, limit, first)
     for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue.due, range[1], range[2], 'LIMIT', 0, limit - #events)) do
       if bytes >= MAX_CLAIM_BYTES then return events end
       local length = redis.call('HSTRLEN', queue.texts, id)
-      if #id ~= 32 or length == 0 or length > MAX_TEXT_BYTES then -- No node has written this.
+      if #id ~= 32 or length == 0 or length > MAX_TEXT_BYTES then -- Not written by a node.
         loseQueue(queue)
         return {}
       end
@@ -267,7 +268,7 @@ function scripts.claim(name, duration, limit, first)
   return events
 end
 
--- A delay of '' means that the subscriber has the event.
+-- A delay of '' means that the event was delivered.
 function scripts.settle()
   for name, id, delay in groups(0, 3) do
     local queue = openQueue(name)
@@ -283,7 +284,7 @@ function scripts.settle()
   return {}
 end
 
--- Unlike a node, a client gets no receipt for an id that is not queued. It could fill the budget with them.
+-- Unlike `settle`, this ignores ids that are not queued. Otherwise a client could fill the budget with receipts.
 function scripts.acknowledge(name)
   local queue = openQueue(name)
   for id in groups(1, 1) do
@@ -327,7 +328,8 @@ function scripts.purge()
   return {}
 end
 
--- Drops expired events on the way. They get no receipt: only the node that received an event may give up on it.
+-- Lists the largest queues and drops their expired events. Expired events get no receipt, because only the node that
+-- received an event may give up on it.
 local function largestQueues()
   local rows, removalsLeft = {}, MAX_CHANGES
   for _, name in ipairs(redis.call('ZRANGE', sizesKey, -MAX_REPORTED_QUEUES - 1, -1)) do
@@ -378,7 +380,7 @@ function scripts.exchangeReports(outbox, text)
   return { usedBytes(), queues, reports, losses }
 end
 
--- The node may have returned meanwhile, so a more recent report is left alone.
+-- Leaves a recent report unchanged, because the node may have restarted in the meantime.
 function scripts.replaceReport(outbox, age, text, maxRunningAge)
   local time = (redis.call('HGET', reportsKey, outbox) or ''):match('^%d+')
   if time and now - time < tonumber(maxRunningAge) then return 0 end
@@ -395,7 +397,7 @@ deleteUnlessType(reportsKey, 'hash')
 deleteUnlessType(notesKey, 'list')
 
 -- Redis checks maxmemory only at a script's first write, and never rejects a removal. So the scripts that add data
--- begin with a write that a full Redis rejects, and the others with one that lets events leave it.
+-- begin with a write that a full Redis rejects. The others begin with a removal, so that queues can still drain.
 if ARGV[1] == 'offer' or ARGV[1] == 'useSignature' then redis.call('ZINCRBY', sizesKey, 0, TOTAL) end
 redis.call('ZREMRANGEBYSCORE', receiptsKey, '-inf', digits(now - RECEIPT_LIFE))
 

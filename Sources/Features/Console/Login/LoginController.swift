@@ -39,13 +39,17 @@ struct LoginController: Sendable {
         if request.initiator == .otherSite { throw APIError(.forbidden, .crossSite) }
     }
 
-    /// Omits `Path`, so that the browser uses the console's folder, which a proxy may have put under a prefix.
+    /// Builds the `Set-Cookie` value.
+    ///
+    /// `Path` is omitted so that it defaults to the console's directory, even if a proxy adds a prefix.
     private func header(_ value: String, maxAge: Int, for request: Request, _ context: RouteContext) -> String {
         let header = "\(Sessions.cookieName)=\(value); Max-Age=\(maxAge); HttpOnly; SameSite=Strict"
         return isOverTLS(request, context) ? header + "; Secure" : header
     }
 
-    /// Whether the browser uses TLS, which a proxy in between may have terminated or added.
+    /// Whether the browser is using TLS.
+    ///
+    /// Behind a proxy, this may differ from our own connection.
     private func isOverTLS(_ request: Request, _ context: RouteContext) -> Bool {
         if let page = request.headers[.origin] { return page.hasPrefix("https://") }
         if let scheme = request.headers[.xForwardedProto] { return scheme == "https" }

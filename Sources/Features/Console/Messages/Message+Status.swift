@@ -2,7 +2,7 @@ package import Localization
 
 /// Messages for operators, in the console and in responses to their commands.
 extension Message {
-    // MARK: Concerns that raise no alarm
+    // MARK: Health
 
     package static let allHealthy = Message(
         code: "healthy",
@@ -22,7 +22,7 @@ extension Message {
         )
     }
 
-    // MARK: Stepping down
+    // MARK: Login
 
     package static let loginKeyUnknown = Message(
         code: "login-key-unknown",

@@ -3,14 +3,14 @@ import HTTPServer
 import KeeperCore
 import TokenAPI
 
-/// Which credentials `GET /status` lists: one page of those that match a search.
+/// The search, sort order and page requested from `GET /status`.
 struct CredentialSelection {
     struct Page {
         let credentials: [CredentialStatus]
         let listing: StatusDocument.Listing
     }
 
-    /// The values of the parameter `sort`.
+    /// The values of the `sort` parameter.
     private enum SortKey: String, CaseIterable {
         case state
         case appid
@@ -37,9 +37,10 @@ struct CredentialSelection {
         pageSize = try query.number("limit", max: Self.maxPageSize) ?? Self.maxPageSize
     }
 
-    /// Returns the selected page, or the last one if there are not that many.
+    /// Returns the selected page, or the last page if the number is out of range.
     ///
-    /// `alarmed` has the credentials that a concern names, whose tokens may be healthy while their calls fail.
+    /// `alarmed` contains the credentials affected by a problem. A token can be healthy even though its app's calls are
+    /// failing.
     func page(
         of credentials: [CredentialStatus],
         alarmed: Set<CredentialID>,

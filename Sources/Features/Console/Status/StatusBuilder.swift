@@ -8,7 +8,9 @@ import Localization
 import TokenAPI
 import WeChatAPI
 
-/// Turns a snapshot into the status document, in time proportional to the number of apps.
+/// Builds the status document from a snapshot.
+///
+/// The cost is linear in the number of apps.
 struct StatusBuilder {
     private static let maxProblems = 20
     private static let maxAppsPerProblem = 5

@@ -8,7 +8,7 @@ import KeeperNode
 import Storage
 import TokenAPI
 
-/// Shows operators how the cluster is doing, and what has happened in it.
+/// Serves the cluster's status and history.
 struct StatusController: Sendable {
     private static let defaultHistoryLimit = 50
     private static let maxHistoryLimit = 2000

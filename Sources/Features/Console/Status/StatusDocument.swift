@@ -1,16 +1,16 @@
 package import KeeperRegistry
 package import TokenAPI
 
-/// The cluster as one node sees it: the body of `GET /status`, which the page and `wxkeeper status` display.
+/// The body of `GET /status`, which describes the cluster as one node sees it.
 ///
-/// It contains no token or secret, and its sentences are in the language of the request. The names of the properties,
-/// in snake case, are the keys that `openapi.yaml` promises.
+/// The console and `wxkeeper status` display it. It contains no tokens or secrets, and its messages use the request's
+/// language. The property names are encoded in snake case and must match `openapi.yaml`.
 package struct StatusDocument: Codable, Sendable {
-    /// The level of the most serious concern.
+    /// The level of the most serious problem.
     package var level: Level
-    /// One sentence that states the most serious concern, or that there is none.
+    /// A one-sentence summary of the most serious problem, or a message that everything is working.
     package var summary: String
-    /// Up to 20 problems, the most serious first.
+    /// Up to 20 problems, most serious first.
     package var problems: [Problem]
     /// `cluster.name`, or nil for a single node.
     package var cluster: String?
@@ -27,7 +27,9 @@ package struct StatusDocument: Codable, Sendable {
     package var stale: Bool
     /// The live nodes, including the responding node.
     package var nodes: [Peer]
-    /// Nodes that disappeared without shutting down, which stay listed for a day.
+    /// Nodes that disappeared without shutting down.
+    ///
+    /// They stay listed for a day.
     package var nodesMissing: [Peer]
     package var counters: Counters
     /// One page of tokens and tickets.
@@ -41,7 +43,7 @@ package struct StatusDocument: Codable, Sendable {
     package var canOperate: Bool
     /// Whether that client may change apps and clients.
     package var canAdmin: Bool
-    /// False while the node cannot reach the store or write in `node.state`.
+    /// False while the node cannot reach the store or write to `node.state`.
     package var acceptsChanges: Bool
 
     package enum Level: String, Codable, Sendable {
@@ -50,12 +52,12 @@ package struct StatusDocument: Codable, Sendable {
         case critical
     }
 
-    /// One problem, with all the apps that have it.
+    /// A problem and the apps it affects.
     package struct Problem: Codable, Sendable {
         /// See `Message.code`.
         package var code: String
         package var level: Level
-        /// What the problem is about besides its apps, such as the API path whose quota is used up.
+        /// The affected resource, such as the API path whose quota is used up.
         package var subject: String?
         package var errcode: Int?
         package var summary: String
@@ -80,17 +82,17 @@ package struct StatusDocument: Codable, Sendable {
         package var address: String
         package var leader: Bool
         package var lastSeenMs: Int64
-        /// `unhealthy` for a while after it failed to reach WeChat, otherwise `healthy`.
+        /// `unhealthy` if the node recently failed to reach WeChat, otherwise `healthy`.
         package var wechat: String
-        /// Whether its apps differ from those of the responding node.
+        /// Whether this node and the responding node have different apps.
         package var appsDiffer: Bool
-        /// Whether its clients differ from those of the responding node.
+        /// Whether this node and the responding node have different clients.
         package var clientsDiffer: Bool
         /// The version of wxkeeper that it runs.
         package var version: String?
-        /// A fingerprint of the apps and clients in its file, which is equal on nodes that agree on them.
+        /// A fingerprint of the apps and clients in the node's configuration file, for comparing nodes.
         package var configuration: String?
-        /// In RFC 3339, by its machine's clock.
+        /// An RFC 3339 timestamp from the node's own clock.
         package var startedAt: String?
         /// The time of the last successful reload, or nil if there was none.
         package var reloadedAt: String?
@@ -116,7 +118,9 @@ package struct StatusDocument: Codable, Sendable {
         package var ageSeconds: Int64?
         /// Why the last call to WeChat failed.
         package var lastFailure: Cause?
-        /// A follower knows this only after WeChat has rejected a call.
+        /// The time until the next fetch attempt.
+        ///
+        /// On a follower, this is set only after WeChat rejects a call.
         package var nextAttemptSeconds: Int64?
         package var rotationsToday: Int
 
@@ -134,15 +138,15 @@ package struct StatusDocument: Codable, Sendable {
         package var summary: String
     }
 
-    /// Which part of all credentials `apps` shows.
+    /// Pagination details for `apps`.
     package struct Listing: Codable, Sendable {
         package var total: Int
-        /// How many match the search.
+        /// The number of credentials that match the search.
         package var found: Int
-        /// Pages count from 1.
+        /// The page number, starting at 1.
         package var page: Int
         package var pages: Int
-        /// The size of a page.
+        /// The page size.
         package var limit: Int
     }
 

@@ -53,7 +53,7 @@ struct Call {
         method = .get
     }
 
-    /// Returns the query fields of a request, or nil if its method, path or number of fields rules out forwarding.
+    /// Returns a request's query fields, or nil if it cannot be forwarded because of its method, path or field count.
     static func fields(of request: Request, to path: WeChatPath, knownTo directory: Directory) -> [QueryField]? {
         guard path.isPlain, request.method == .get || request.method == .post else { return nil }
         guard !path.containsCredential(knownTo: directory) else { return nil }
@@ -90,7 +90,9 @@ struct Call {
     /// The path with any possible secrets masked.
     var recordedPath: String { path.recorded(knownTo: requester.directory) }
 
-    /// The log metadata for the call, which never includes its query.
+    /// The call's log metadata.
+    ///
+    /// It never includes the query.
     var metadata: Logger.Metadata {
         var metadata: Logger.Metadata = ["path": "\(recordedPath)"]
         if let app, let client {
@@ -101,7 +103,9 @@ struct Call {
         return metadata
     }
 
-    /// Builds the call's URL on `server`, with `token` set only for a call of the kind `token`.
+    /// Builds the call's URL on `server`.
+    ///
+    /// Pass a token only for `Kind.token` calls.
     func url(at server: HTTPURL, token: Token?) -> HTTPURL {
         var fields = query.map(\.encoded)
         if let token {

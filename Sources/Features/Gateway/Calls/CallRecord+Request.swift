@@ -42,7 +42,9 @@ extension CallRecord {
         }
     }
 
-    /// Finds the app of a call that was rejected before the app lookup, provided that the client may use it.
+    /// Finds the app for a call that was rejected before the app lookup.
+    ///
+    /// Returns nil if the client does not have access to the app.
     private static func app(requestedBy client: String, query: RequestParameters, in directory: Directory) -> AppID? {
         guard let client = directory.client(id: client) else { return nil }
         return try? directory.app(id: query["from_appid"] ?? query["appid"], for: client).id

@@ -2,7 +2,7 @@ import Basics
 import HTTPServer
 import KeeperConfiguration
 
-/// One `name=value` pair of a caller's query, to be forwarded to WeChat.
+/// One `name=value` pair from a caller's query, to be forwarded to WeChat.
 struct QueryField {
     /// The parameters that the gateway itself consumes, in their only valid spelling.
     static let reservedNames = ["access_token", "from_appid"]
@@ -13,7 +13,9 @@ struct QueryField {
 
     let name: String
     let value: String
-    /// The name's letters and digits in lowercase, because we cannot know which spellings WeChat treats as equal.
+    /// The name reduced to lowercase letters and digits.
+    ///
+    /// We compare names in this form because we cannot know which spellings WeChat treats as equal.
     let foldedName: String
     /// The field as it is sent to WeChat.
     let encoded: String

@@ -2,7 +2,7 @@ import Basics
 import KeeperConfiguration
 import Localization
 
-/// A path of WeChat's API, and how the gateway handles it.
+/// A WeChat API path, and how the gateway handles it.
 ///
 /// The path is rebuilt from its segments, so WeChat receives exactly the path that we looked up.
 struct WeChatPath {
@@ -95,7 +95,9 @@ struct WeChatPath {
     let isPlain: Bool
     let segmentCount: Int
     let handling: Handling
-    /// The path of the matching row, which is safe to quote in a message even for an unauthenticated request.
+    /// The path from the matching row.
+    ///
+    /// It is safe to include in a message, even if the request is unauthenticated.
     let pattern: String?
 
     /// The bytes of `text` in lowercase, plus a trailing slash so that `/sns` matches the prefix `/sns/`.
@@ -141,7 +143,9 @@ struct WeChatPath {
     }
 
     private struct Row {
-        /// The path in lowercase, where a trailing slash matches every path below it.
+        /// The path in lowercase.
+        ///
+        /// A trailing slash matches all subpaths.
         let path: String
         let bytes: [UInt8]
         let handling: Handling
@@ -177,7 +181,9 @@ extension WeChatPath {
         "/sns/oauth2/access_token",
     ]
 
-    /// Maps a broken path to its first call, for base URLs that lack the first segment or the slash after it.
+    /// Maps malformed paths to entries in `firstCalls`.
+    ///
+    /// These paths occur when a base URL is missing the first segment or the slash after it.
     private static let firstCallsByMisspelling: [String: String] = {
         var calls: [String: String] = [:]
         for call in firstCalls {

@@ -74,7 +74,7 @@ extension Message {
         )
     }
 
-    // MARK: What a client may call
+    // MARK: Permissions
 
     package static func mayNotCall(client: String) -> Message {
         Message(
@@ -102,7 +102,7 @@ extension Message {
             code: "gateway.other-app",
             severity: .info,
             summary: Localized(
-                en: "the pass of client \(client) is only valid for \(app)",
+                en: "the pass issued to client \(client) is only valid for \(app)",
                 zh: "客户端 \(client) 的这张通行证只能用于 \(app)"
             ),
             advice: Localized(
@@ -139,7 +139,7 @@ extension Message {
         )
     }
 
-    // MARK: What nobody may call
+    // MARK: Blocked requests
 
     package static func pathTakesSecret(_ path: String, client: String?) -> Message {
         Message(
@@ -230,7 +230,7 @@ extension Message {
         )
     )
 
-    /// `path` is the one that was probably meant.
+    /// `path` is the path that the caller probably intended.
     package static func wrongBaseURL(path: String) -> Message {
         Message(
             code: "wrong-base-url",
@@ -261,7 +261,7 @@ extension Message {
         advice: Localized(en: "try again shortly, or add nodes", zh: "请稍后重试，或增加节点")
     )
 
-    /// It quotes neither the name nor the value, because either may be the key.
+    /// Omits the parameter's name and value, because either may contain the key.
     package static func parameterDropped(client: String?) -> Message {
         Message(
             code: "gateway.parameter-dropped",

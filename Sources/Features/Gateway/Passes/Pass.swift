@@ -11,7 +11,7 @@ package struct Pass {
 
     let app: String
     let client: String
-    /// In Unix seconds.
+    /// The expiry time in Unix seconds.
     let expiry: Int
 
     /// The bytes that the pass carries after its signature.

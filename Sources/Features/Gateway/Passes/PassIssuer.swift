@@ -11,7 +11,7 @@ package import Storage
 /// Passes are not stored, and any node can verify a pass from any other. The signature also covers the client key that
 /// fetched the pass, so revoking a key invalidates its passes.
 package struct PassIssuer: Sendable {
-    /// The `expires_in` that we report, which matches that of WeChat's tokens.
+    /// The `expires_in` value that we report, chosen to match WeChat's tokens.
     package static let announcedSeconds = 7200
     /// The real lifetime, which allows five more minutes for clock skew between nodes.
     static let lifetimeSeconds = announcedSeconds + 300
@@ -25,7 +25,9 @@ package struct PassIssuer: Sendable {
     /// We do not know when the node joined its cluster, so each restart accepts the former key for one more lifetime.
     private let lastFormerExpiry = Self.now + lifetimeSeconds
 
-    /// - Parameter formerSecret: what this node signed with before it joined a cluster.
+    /// Creates an issuer.
+    ///
+    /// - Parameter formerSecret: The secret that this node used before it joined a cluster.
     package init(keyring: Keyring, formerSecret: Secret?) {
         self.keyring = keyring.derived(for: Self.purpose)
         formerKeyring = formerSecret.map { Keyring($0).derived(for: Self.purpose) }

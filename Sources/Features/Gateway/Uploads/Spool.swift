@@ -60,7 +60,9 @@ extension Spool {
             }
         }
 
-        /// Appends bytes, or throws if the spool or the disk is full, which leaves the copy unusable.
+        /// Appends bytes to the file.
+        ///
+        /// - Throws: If the spool or the disk is full. The copy is then unusable.
         func append(_ bytes: [UInt8]) async throws(Message) {
             try spool.reserve(bytes.count)
             reservedBytes.add(bytes.count, ordering: .relaxed)

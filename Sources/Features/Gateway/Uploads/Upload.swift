@@ -33,7 +33,9 @@ final class Upload {
     /// Nil if no copy is needed or the copy had to be discarded.
     private var copy: Copy?
     private var receivedBytes = 0
-    /// The offset at which `next` continues, which is less than `receivedBytes` only after `rewind`.
+    /// The offset of the next chunk.
+    ///
+    /// It is less than `receivedBytes` only after `rewind`.
     private var position = 0
 
     /// Creates an upload with an empty body.

@@ -4,7 +4,9 @@ import Synchronization
 
 /// Counts calls for the metrics, and caps the number of series because callers choose the paths.
 package final class CallCounter: Sendable {
-    /// The labels of one counter, with `client` and `app` empty for keyless calls.
+    /// The labels for one counter.
+    ///
+    /// `client` and `app` are empty for keyless calls.
     package struct Series: Hashable, Sendable {
         package let client: String
         package let app: String
@@ -48,7 +50,9 @@ package final class CallCounter: Sendable {
 
     private static let maxPathsPerClient = 100
     private static let maxSeries = 2000
-    /// The number of extra series beyond `maxSeries`, which keep only the errcode label.
+    /// The number of extra series allowed beyond `maxSeries`.
+    ///
+    /// These keep only the errcode label.
     private static let maxOverflowSeries = 200
 
     private let state = Mutex(State())

@@ -13,7 +13,7 @@ extension Response {
         "date", "cache-control", "x-content-type-options", "x-wxkeeper-node",
     ]
 
-    /// Streams WeChat's response at the pace at which the caller reads it.
+    /// Streams WeChat's response to the caller with backpressure.
     ///
     /// If WeChat aborts the response, the caller's connection is aborted too.
     init(relaying response: Upstream.PartialResponse, on connection: Connection, holding slot: Slots.Slot) {

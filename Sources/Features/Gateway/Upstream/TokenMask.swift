@@ -2,11 +2,11 @@ import Basics
 import CurlClient
 import KeeperCore
 
-/// Masks the token where an error page or a redirect quotes all or the start of our URL.
+/// Masks the token if an error page or a redirect echoes our URL, even in truncated form.
 ///
-/// This matches less than `SecretMask`, because it runs on the start of every response, including files, so it must be
-/// cheap and must not corrupt them. That is enough: a token is useless without its first bytes, expires in two hours,
-/// and contains no characters that need percent-encoding.
+/// This is less thorough than `SecretMask`. It runs on the start of every response, including files, so it must be
+/// cheap and avoid false matches. Matching a prefix is enough, because a token is useless without its first bytes,
+/// expires in two hours, and never needs percent-encoding.
 struct TokenMask {
     /// A shorter prefix of the token reveals nothing, and could appear in a file by chance.
     private static let minMatchLength = 16

@@ -20,7 +20,9 @@ final class Upstream: Sendable {
         let reply: WeChatReply?
     }
 
-    /// How much of a response is buffered before relaying starts, which is far more than any of WeChat's errors.
+    /// How much of a response to buffer before relaying it.
+    ///
+    /// WeChat's error responses are much smaller than this.
     private static let peekBytes = 64 << 10
     /// The time beyond `timeout` that a call may take as long as data keeps flowing.
     private static let maxTransferTime = Duration.seconds(600)

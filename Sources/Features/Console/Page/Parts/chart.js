@@ -57,7 +57,7 @@ function hourColumn(hour, position, callsMax, readsMax) {
   const xAt = offset => `${100 * (position + offset / 24)}%`;
   function bar(style, plot, value, max) {
     if (value === 0) return null;
-    // One failure among thousands must still show, without hiding all the calls of a quiet hour.
+    // Keep a single failure visible among thousands of calls, but do not let it cover a quiet hour's bar.
     const isPart = style === "failures" && value < hour.calls;
     const height = Math.max(isPart ? 1.5 : 4, plot.height * value / max);
     const y = plot.top + plot.height - height;

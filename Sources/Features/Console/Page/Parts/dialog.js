@@ -9,7 +9,7 @@ import { button, notice, small } from "./widgets.js";
 
 export const dialog = document.querySelector("dialog");
 
-// A secret or a new key must not stay in the document.
+// Clear the dialog on close, so that no secret or new key stays in the DOM.
 dialog.onclose = () => {
   if (dialog.open) return;
   dialog.replaceChildren();
@@ -17,7 +17,7 @@ dialog.onclose = () => {
   if (hasLostFocus) document.querySelector("h1")?.focus({ preventScroll: true });
 };
 
-// Escape would hide a request in progress, or lose a key that is shown only once.
+// Block Escape if it would hide a pending request or a key that is shown only once.
 dialog.oncancel = event => {
   if (dialog.querySelector("[aria-busy], #new-key")) event.preventDefault();
 };
@@ -177,7 +177,7 @@ export function parseList(text) {
   return items.length > 0 ? items : null;
 }
 
-/** Creates an app or a client. A name conflict becomes a validation error of the field `nameKey`. */
+/** Creates an app or a client. A name conflict is reported as an error on the `nameKey` field. */
 export async function addEntry(path, nameKey, body) {
   try {
     return await request("PUT", path, body, { "If-None-Match": "*" });

@@ -36,7 +36,7 @@ function isAboutLease(entry) {
   return entry.type === "takeover" || entry.type === "step-down";
 }
 
-/** The summary of such an entry already names the client. */
+/** Whether a client caused the entry. If so, its summary already names the client. */
 function isClientAction(entry) {
   return entry.type === "operator-request" || entry.type === "change";
 }

@@ -1,4 +1,4 @@
-// Sends requests to the node, and caches and polls the data of the current view.
+// Sends requests to the node, and caches and polls the data for the current view.
 
 import { t } from "./language.js";
 import { scheduleRender } from "./render.js";

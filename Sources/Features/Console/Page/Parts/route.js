@@ -30,7 +30,7 @@ export function callsHref(filters) {
   return href("calls", null, filters);
 }
 
-/** The current URL with some filters changed, on the first page unless `changes` names another. */
+/** Returns the current URL with some filters changed. Resets to the first page unless `changes` sets `page`. */
 export function hrefWith(changes) {
   return href(route.view, route.id, { ...route.filters, page: null, ...changes });
 }

@@ -11,7 +11,7 @@ const STATUS_PATH = "status?limit=50";
 export let status;
 export let statusUpdatedAt;
 
-/** The `RequestError` of the latest poll, if it failed. */
+/** The `RequestError` from the latest poll, if it failed. */
 export let statusError;
 
 /** The names of the apps seen so far, for lists that have only the appid. */

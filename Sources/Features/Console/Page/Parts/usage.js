@@ -26,7 +26,7 @@ export function isRead(row) {
   return READ_PATHS.has(row.path);
 }
 
-/** The usage of `{ appid }` by path and client, or of `{ client }` by path and app, on the day in the URL. */
+/** Shows the selected day's usage. `subject` is either `{ appid }` or `{ client }`. */
 export function usageCard(subject) {
   const path = withQuery("usage", { ...subject, day: route.filters.day, limit: USAGE_ROWS });
   const usage = resource("usage", path, USAGE_MAX_AGE_MS);

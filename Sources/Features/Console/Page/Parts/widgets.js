@@ -56,7 +56,7 @@ export function card(id, title, controls, ...content) {
   return element("section.card", { id }, heading, content);
 }
 
-/** A list of `[term, description]` pairs, which skips those without a description. */
+/** A list of `[term, description]` pairs. Pairs with no description are skipped. */
 export function descriptionList(...pairs) {
   const rows = pairs.filter(pair => pair && !isAbsent(pair[1]));
   return element("dl", rows.map(([term, text]) => element("div", element("dt", term), element("dd", text))));

@@ -14,7 +14,7 @@ import { subscribersLink } from "../Views/callbacks.js";
 const TRAFFIC_PROBLEMS = ["quota-exceeded", "calls-failing"];
 const WRONG_SECRET_ERRCODES = [40001, 40125];
 
-/** Returns at least one problem, the most serious first. */
+/** Returns at least one problem, most serious first. */
 export function currentProblems() {
   if (statusError) return [connectionProblem()];
   if (status.problems.length > 0) return status.problems;

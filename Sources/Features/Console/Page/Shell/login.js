@@ -22,7 +22,7 @@ export function checkSession() {
   }
 }
 
-/** Shows the form in place of the view. The URL stays, so the same view returns afterwards. */
+/** Shows the form in place of the view. The URL is unchanged, so the view is restored after login. */
 function requireLogin(message) {
   loginState = { message };
   clearStatus();

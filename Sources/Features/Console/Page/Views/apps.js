@@ -1,4 +1,4 @@
-// The app list and an app's details. The node searches, sorts and paginates, because there may be 20 000 apps.
+// The app list and an app's details. The node searches, sorts and paginates, because there may be 20,000 apps.
 
 import { adminPath } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -24,7 +24,7 @@ function tokenTypeName(credential) {
   return names[credential.type] ?? t("WeCom token", "企业微信 token");
 }
 
-/** The tone and label for the most serious problem of a token or ticket. */
+/** The tone and label for the most serious problem with a token or ticket. */
 function credentialState({ appid, state }) {
   if (state === "missing") return ["critical", t("Unavailable", "不可用")];
   if (state === "failing") return ["warning", t("Refresh failing", "刷新失败")];

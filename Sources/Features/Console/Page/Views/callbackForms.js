@@ -116,9 +116,9 @@ function showAddSubscriber(app) {
     const destination = values.get("delivery") === "url" ? ["url", "replies"] : ["client"];
     const keys = values.get("mode") === "plain" ? ["token"] : ["token", "aes-key"];
     const subscriber = filledFields(values, "id", ...keys, ...destination);
-    // A subscriber without a `mode` follows its app, so we save the choice whenever either is in plain mode.
+    // A subscriber inherits its app's `mode` by default, so set it explicitly if either uses plain mode.
     if ([values.get("mode"), app.callback.mode].includes("plain")) subscriber.mode = values.get("mode");
-    // Without a `token`, a subscriber of the same name and destination would keep its secrets.
+    // Send null explicitly. Otherwise an existing subscriber with the same name and destination keeps its secrets.
     subscriber.token ??= null;
     subscriber.types = parseList(values.get("types")) ?? undefined;
     const others = ids.filter(id => id !== subscriber.id);

@@ -97,7 +97,7 @@ function resultCell(call, explanations) {
   return [element("span.badge.critical", { title }, name), call.error && small(call.error)];
 }
 
-/** Each kind of failure in the list is explained once, the most frequent first. */
+/** Explains each kind of failure in the list once, most frequent first. */
 function failureExplanations(calls, explanations = {}) {
   const kinds = groupBy(calls.filter(hasFailed), failureCode).sort((one, other) => other.length - one.length);
   if (kinds.length === 0) return null;
