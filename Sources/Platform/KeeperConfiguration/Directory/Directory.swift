@@ -117,10 +117,6 @@ package final class Directory: Sendable {
         return configuration.apps.count == 1 ? configuration.apps[0].id : nil
     }
 
-    package func subscriber(_ id: Subscriber.ID) -> Subscriber? {
-        app(id: id.app.rawValue)?.callback?.subscribers.first { $0.id == id }
-    }
-
     // MARK: Clients
 
     package func client(id: String) -> Client? {

@@ -7,7 +7,7 @@ package import Localization
 package struct ProblemText: Localizable, Hashable, Sendable {
     private let phrase: Localized
 
-    private init(en: Localized.Template, zh: Localized.Template) {
+    init(en: Localized.Template, zh: Localized.Template) {
         phrase = Localized(en: en, zh: zh)
     }
 
@@ -34,14 +34,6 @@ extension ProblemText {
     )
 
     // MARK: Warnings about secrets
-
-    package static let plainCallbacks = ProblemText(
-        en: """
-            in plain mode the signature does not cover the message, so an attacker who captures one callback can forge \
-            others. Choose safe mode in WeChat's console and set aes-key
-            """,
-        zh: "明文模式的签名不校验消息内容，截获一次推送就能伪造消息；建议在微信后台改用安全模式，并配置 aes-key"
-    )
 
     package static let publicConfiguration = ProblemText(
         en: """

@@ -1,0 +1,11 @@
+import Localization
+
+extension ProblemText {
+    package static let plainCallbacks = ProblemText(
+        en: """
+            in plain mode the signature does not cover the message, so an attacker who captures one callback can forge \
+            others. Choose safe mode in WeChat's console and set aes-key
+            """,
+        zh: "明文模式的签名不校验消息内容，截获一次推送就能伪造消息；建议在微信后台改用安全模式，并配置 aes-key"
+    )
+}
