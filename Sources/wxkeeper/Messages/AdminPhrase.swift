@@ -83,10 +83,6 @@ package enum AdminPhrase {
         Localized(en: "Changed app \(id).", zh: "已修改应用 \(id)。")
     }
 
-    package static func noSubscriber(_ id: String, of appid: String) -> Localized {
-        Localized(en: "app \(appid) has no subscriber \(id)", zh: "应用 \(appid) 没有订阅方 \(id)")
-    }
-
     package static func removedApp(_ id: String) -> Localized {
         Localized(en: "Removed app \(id).", zh: "已删除应用 \(id)。")
     }
