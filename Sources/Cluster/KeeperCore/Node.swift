@@ -109,13 +109,13 @@ package struct Node: Sendable {
         switch event {
         case .woke:
             break
-        case .hinted:
+        case .hintReceived:
             nextTick = context.now
         case .replied(let command, let result):
             handleReply(to: command, result)
-        case .called(let id, let outcome):
+        case .callCompleted(let id, let outcome):
             handleCallOutcome(id, interpret(outcome, of: id))
-        case .probed(let id, let outcome):
+        case .probeCompleted(let id, let outcome):
             handleProbeOutcome(id, interpret(outcome))
         case .forwarded(let forward, let response):
             handleResponse(to: forward, response)
@@ -123,7 +123,7 @@ package struct Node: Sendable {
             credentials.ask(waiter, request, isForwarded: isForwarded, &context)
         case .configured(let apps, let changed):
             reconfigure(apps, changed: changed)
-        case .compared(let comparison):
+        case .inventoriesCompared(let comparison):
             state.comparison = comparison
             handover.otherSecrets = comparison.otherSecrets
         case .stepDown:

@@ -216,7 +216,7 @@ package final class NodeService: Sendable {
     /// Passes hints to the loop one at a time, so that the store can coalesce any that arrive in the meantime.
     private func relayHints() async {
         for await _ in store.hints {
-            await inbox.send(.hinted)
+            await inbox.send(.hintReceived)
         }
     }
 
@@ -242,7 +242,7 @@ package final class NodeService: Sendable {
 
     private func compareInventories() async {
         await inventories.run { comparison in
-            inbox.post(.event(.compared(comparison)))
+            inbox.post(.event(.inventoriesCompared(comparison)))
         }
     }
 }

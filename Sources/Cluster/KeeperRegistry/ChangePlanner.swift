@@ -59,8 +59,8 @@ struct ChangePlanner {
             guard directory.configuration.clients.count < Client.maxCount else { throw .full(Client.maxCount) }
             return Change(summary: .addedClient(id), entries: [definition(settings, keys: [issuedKey])], key: newKey)
         }
-        if !staysAdmin(settings.client(id: id)) {
-            try requireAnotherAdmin(than: id)
+        if !isStillAdmin(settings.client(id: id)) {
+            try requireAdmin(otherThan: id)
         }
         let summary = DirectoryChange.editedClient(id, keys: editedKeys(from: previous, to: settings))
         return Change(summary: summary, entries: [definition(settings, keys: previous.keys)])
@@ -69,7 +69,7 @@ struct ChangePlanner {
     private func rotateKey(of id: String, grace: Duration) throws(ChangeRejection) -> Change {
         guard let previous = try entryToEdit(), let settings = previous.settings else { throw .notFound }
 
-        let validKeys = (previous.keys ?? []).filter { registry.works(key: $0.digest, at: now) }
+        let validKeys = (previous.keys ?? []).filter { registry.isValid(key: $0.digest, at: now) }
         let isBelowLimit = validKeys.count < Self.maxKeysPerClient
         guard isBelowLimit || grace == .zero else { throw .tooManyKeys(validKeys.count) }
 
@@ -91,7 +91,7 @@ struct ChangePlanner {
         let fromFile = registry.file.client(id: id)
         try checkPrecondition()
         guard previous != nil || fromFile != nil else { throw .notFound }
-        try requireAnotherAdmin(than: id)
+        try requireAdmin(otherThan: id)
 
         let digests = (previous?.keys ?? []).map(\.digest) + (fromFile?.keys ?? []).map(\.digest.hex)
         var entries = digests.map { expiryEntry(ofKey: $0, at: Self.revoked) }
@@ -102,13 +102,13 @@ struct ChangePlanner {
     }
 
     /// Whether the edited client has the `admin` permission and a `from` that does not lock the caller out.
-    private func staysAdmin(_ edited: Client?) -> Bool {
+    private func isStillAdmin(_ edited: Client?) -> Bool {
         guard let edited else { return false }
         return edited.can(.admin) && edited.mayConnect(from: request.authorAddress)
     }
 
     /// Throws if this client is currently an admin, and there is no other admin with a valid key.
-    private func requireAnotherAdmin(than id: String) throws(ChangeRejection) {
+    private func requireAdmin(otherThan id: String) throws(ChangeRejection) {
         guard !request.isForced, directory.client(id: id)?.can(.admin) == true else { return }
 
         let hasAnother = directory.configuration.clients.contains { other in
@@ -195,8 +195,8 @@ struct ChangePlanner {
     }
 
     private func expiryEntry(ofKey digest: String, at end: Int) -> RegistryEntry {
-        let earliestEnd = min(end, registry.end(ofKey: digest) ?? .max)
-        return RegistryEntry(.init(header: nextHeader(for: .key(digest: digest)), end: earliestEnd))
+        let earliestExpiry = min(end, registry.expiry(ofKey: digest) ?? .max)
+        return RegistryEntry(.init(header: nextHeader(for: .key(digest: digest)), end: earliestExpiry))
     }
 
     private func nextHeader(for name: RegistryEntry.Name) -> RegistryEntry.Header {

@@ -81,7 +81,7 @@ package struct Registry: Sendable {
     private func applyingKeyExpiry(of client: Client) -> Client {
         var client = client
         for (index, key) in client.keys.enumerated() {
-            if let end = end(ofKey: key.digest.hex) {
+            if let end = expiry(ofKey: key.digest.hex) {
                 client.keys[index].expiry = min(end, key.expiry ?? .max)
             }
         }
@@ -89,13 +89,13 @@ package struct Registry: Sendable {
     }
 
     /// Whether the key is still valid at `time` (in Unix seconds), given any rotation or revocation.
-    func works(key digest: String, at time: Int) -> Bool {
-        guard let end = end(ofKey: digest) else { return true }
+    func isValid(key digest: String, at time: Int) -> Bool {
+        guard let end = expiry(ofKey: digest) else { return true }
         return time < end
     }
 
     /// The key's expiry time in Unix seconds, or nil if it has not been rotated or revoked.
-    func end(ofKey digest: String) -> Int? {
+    func expiry(ofKey digest: String) -> Int? {
         guard case .keyEnd(let end) = entries[.key(digest: digest)]?.content else { return nil }
         return end
     }

@@ -195,7 +195,7 @@ package actor CurlClient {
 
         let now = ContinuousClock.now
         for transfer in inFlight.values {
-            transfer.roundEnded(at: now)
+            transfer.loopPassEnded(at: now)
         }
         while let completion = thread.nextCompletion() {
             inFlight[completion.id]?.finish(completion.code)

@@ -81,7 +81,7 @@ final class Transfer: @unchecked Sendable {
 
     var id: EasyHandle.ID { handle.id }
 
-    /// The deadline for the next call to `roundEnded`, even if libcurl is idle.
+    /// The deadline for the next call to `loopPassEnded`, even if libcurl is idle.
     var nextCheck: ContinuousClock.Instant {
         guard let idleDeadline else { return hardDeadline }
         return min(idleDeadline, hardDeadline)
@@ -180,7 +180,7 @@ final class Transfer: @unchecked Sendable {
     /// Ends the transfer if it is done, and resumes the waiting task.
     ///
     /// Neither is safe to do inside a libcurl callback.
-    func roundEnded(at now: ContinuousClock.Instant) {
+    func loopPassEnded(at now: ContinuousClock.Instant) {
         // A body that fits into one write has been sent once libcurl has consumed it and returned. The end of a longer
         // body may still be in libcurl's buffer, so `mayHaveBeenSentLate` is only reliable for short requests.
         if wasSent, unsent.isEmpty, now < deadline {
@@ -384,13 +384,13 @@ extension Transfer {
 
         if let expectedCount = remainingBytes {
             remainingBytes = expectedCount - bytes.count
-        } else if request.endsAtEarlyJSON, isSending, isBodySmallJSONObject {
+        } else if request.endsAtEarlyJSON, isSending, hasSmallJSONBody {
             hasEarlyJSON = true
         }
         return bytes.count
     }
 
-    private var isBodySmallJSONObject: Bool {
+    private var hasSmallJSONBody: Bool {
         response.body.count < Self.maxEarlyJSONSize && JSON.Object(response.body) != nil
     }
 

@@ -143,7 +143,7 @@ extension SimulatedCluster {
             let others = running.filter { $0.hasWrongSecret != node.hasWrongSecret }
             let peerSecret = Fingerprint(node.hasWrongSecret ? newSecret : "old")
             let differences = others.map { Difference($0.name, kind, theirHash: peerSecret) }
-            node.handle(.compared(Comparison(differences, on: node.name)))
+            node.handle(.inventoriesCompared(Comparison(differences, on: node.name)))
         }
     }
 }

@@ -18,7 +18,7 @@ import WeChatSimulator
             let token = try await node.waitForCredential(shopToken).token
             let ticket = try await node.waitForCredential(shopTicket).token
 
-            #expect(cluster.weChat.state(of: token.secret)?.newer == 0)
+            #expect(cluster.weChat.state(of: token.secret)?.successorCount == 0)
             #expect(node.service.owner(of: token) == shop)
             #expect(node.service.owner(of: ticket) == nil)
             #expect(node.status.health.role == .leader)

@@ -117,7 +117,7 @@ import WeChatSimulator
             running: "wxkeeper-lab",
             ["worlds", "100", "--without", "wait-for-open-call"]
         )
-        #expect(broken.ending == .exited(1))
+        #expect(broken.terminationStatus == .exited(1))
         #expect(broken.output.contains("seed "))
     }
 

@@ -97,7 +97,7 @@ import WeChatSimulator
             cluster.wechat.arm(SimulatedFault(.error(93000), app: "robot", times: 1))
 
             let failed = try await ProcessResult(running: "wxkeeper", ["alarm", "test"], environment: environment)
-            #expect(failed.ending == .exited(1))
+            #expect(failed.terminationStatus == .exited(1))
             #expect(failed.errors.contains("errcode 93000"))
             try await cluster.waitUntilAllNodesShow(#""code":"webhook-failing""#)
 
@@ -117,7 +117,7 @@ import WeChatSimulator
             ]
             try await eventually("the leader steps down", every: .milliseconds(250)) {
                 let stepDown = try await ProcessResult(running: "wxkeeper", ["step-down"], environment: environment)
-                return stepDown.ending == .exited(0)
+                return stepDown.terminationStatus == .exited(0)
             }
 
             var history = ""

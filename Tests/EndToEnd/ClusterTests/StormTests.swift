@@ -13,7 +13,7 @@ import Testing
         )
 
         print(storm.output)
-        #expect(storm.ending == .exited(0), "\(storm.errors)")
+        #expect(storm.terminationStatus == .exited(0), "\(storm.errors)")
     }
 
     /// Forwards `WXKEEPER_PROGRAM`, because child processes do not inherit the environment.

@@ -89,7 +89,7 @@ import WeChatSimulator
             try machine.configure(clientSection)
             let reload = try await machine.run("wxkeeper reload --config a.yaml")
 
-            #expect(reload.ending == .exited(78))
+            #expect(reload.terminationStatus == .exited(78))
             #expect(reload.errors.contains("client ops was added at run time"))
         }
     }
@@ -103,7 +103,7 @@ import WeChatSimulator
 
             let start = try await machine.run("echo >>.local/state/wxkeeper/registry; wxkeeper serve --config a.yaml")
 
-            #expect(start.ending == .exited(78))
+            #expect(start.terminationStatus == .exited(78))
             #expect(start.errors.contains("wxkeeper/registry"))
         }
     }

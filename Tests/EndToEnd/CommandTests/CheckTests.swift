@@ -11,7 +11,7 @@ import WeChatSimulator
 
             let result = try await machine.run("wxkeeper \(command) --config a.yaml")
 
-            #expect(result.ending == .exited(78))
+            #expect(result.terminationStatus == .exited(78))
             #expect(result.errors.contains("a.yaml:3"))
             #expect(result.errors.contains("a.yaml:4"))
         }
@@ -39,7 +39,7 @@ import WeChatSimulator
 
             let result = try await machine.run(liveCheck)
 
-            #expect(result.ending == .exited(1))
+            #expect(result.terminationStatus == .exited(1))
             #expect(result.errors.contains(/商城 \(wx.*40125/))
             #expect(result.errors.contains(/wxunknown.*40013/))
             #expect(result.errors.contains(/wxlisted.*127\.0\.0\.1.*40164/))
@@ -59,7 +59,7 @@ import WeChatSimulator
 
             let result = try await machine.run(liveCheck)
 
-            #expect(result.ending == .exited(69))
+            #expect(result.terminationStatus == .exited(69))
             #expect(result.output.contains("✓ \(appid)"))
         }
     }
@@ -69,15 +69,15 @@ import WeChatSimulator
             try machine.configure()
 
             let taken = try await machine.run("WXKEEPER_LISTEN=127.0.0.1:\(machine.wechat.port) \(liveCheck)")
-            #expect(taken.ending == .exited(78))
+            #expect(taken.terminationStatus == .exited(78))
             #expect(taken.errors.contains("already in use"))
 
             let foreign = try await machine.run("WXKEEPER_LISTEN=192.0.2.77:2130 \(liveCheck)")
-            #expect(foreign.ending == .exited(78))
+            #expect(foreign.terminationStatus == .exited(78))
             #expect(foreign.errors.contains("not an address of this machine"))
 
             let noWeChat = try await machine.run("WXKEEPER_WECHAT_BASE_URL=http://\(machine.address) \(liveCheck)")
-            #expect(noWeChat.ending == .exited(69))
+            #expect(noWeChat.terminationStatus == .exited(69))
             #expect(noWeChat.errors.contains("WeChat"))
         }
     }
@@ -106,7 +106,7 @@ import WeChatSimulator
             let result = try await machine.run(liveCheck)
 
             let summary = result.errors.prefix { $0 != ";" }
-            #expect(result.ending == .exited(1))
+            #expect(result.terminationStatus == .exited(1))
             #expect(summary.contains(command), "\(result.errors)")
             #expect(result.errors.contains(reply), "\(result.errors)")
             #expect(try await redis.run("KEYS", "*") == "")
@@ -165,7 +165,7 @@ import WeChatSimulator
             try machine.configure(clusterSection(redis, secret: "not-the-secret-of-this-cluster"))
             let result = try await machine.run(liveCheck)
 
-            #expect(result.ending == .exited(78))
+            #expect(result.terminationStatus == .exited(78))
             #expect(result.errors.contains("a different secret"))
             #expect(machine.wechat.calls.count(where: \.isRotating) == rotations)
             #expect(try await redis.run("KEYS", "*check*") == "")

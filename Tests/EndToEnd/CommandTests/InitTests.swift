@@ -9,7 +9,7 @@ import WeChatSimulator
         try await Machine.with { machine in
             let printed = try await machine.run("\(initialize) --listen \(machine.address) 'my node'").checked()
             #expect(try await machine.run("stat -c %a my*/* | uniq").output == "600\n")
-            #expect(try await machine.run("\(initialize) 'my node'").ending == .exited(64))
+            #expect(try await machine.run("\(initialize) 'my node'").terminationStatus == .exited(64))
 
             let commands = printed.matches(of: /\n  (?<command>wxkeeper .*)/).map { String($0.command) }
             #expect(commands.count == 4)
@@ -31,7 +31,9 @@ import WeChatSimulator
 
             try await machine.run("echo \(appSecret) | wxkeeper init a \(options)").checked()
 
-            #expect(try await machine.run("wxkeeper check --live --config a/wxkeeper.yaml").ending == .exited(0))
+            #expect(
+                try await machine.run("wxkeeper check --live --config a/wxkeeper.yaml").terminationStatus == .exited(0)
+            )
         }
     }
 
@@ -85,7 +87,7 @@ import WeChatSimulator
         try await Machine.with { machine in
             let result = try await machine.run("wxkeeper init b --join a --cluster other")
 
-            #expect(result.ending == .exited(64))
+            #expect(result.terminationStatus == .exited(64))
             #expect(result.errors.contains("--join takes the apps and Redis from the other node"))
         }
     }
@@ -155,7 +157,7 @@ import WeChatSimulator
             #expect(withoutJoin.errors.contains(hint))
 
             let withTakenName = try await machine.run("wxkeeper init b --join a --id a")
-            #expect(withTakenName.ending == .exited(64))
+            #expect(withTakenName.terminationStatus == .exited(64))
 
             let port = try machine.sandbox.port()
             try await machine.run("wxkeeper init b --join a --id b --listen 127.0.0.1:\(port)").checked()

@@ -12,7 +12,7 @@ import Testing
             try machine.configure(drain: "1s", clientSection)
             let result = try await machine.run("\(reload) && WXKEEPER_KEY=\(clientKey) wxkeeper token")
 
-            #expect(result.ending == .exited(0))
+            #expect(result.terminationStatus == .exited(0))
             #expect(result.output.hasPrefix("reloaded the configuration; apps: 1, clients: 1"))
             #expect(result.errors.contains("the changes to node have not taken effect yet"))
         }
@@ -32,7 +32,7 @@ import Testing
 
             let result = try await machine.run("\(edit); \(reload)")
 
-            #expect(result.ending == .exited(78))
+            #expect(result.terminationStatus == .exited(78))
             for phrase in phrases {
                 #expect(result.errors.contains(phrase))
             }
@@ -45,7 +45,7 @@ import Testing
             try machine.configure("clients: [{ id: ops, key: { env: OPS }, apps: all }]")
             try await machine.serve("OPS=\(clientKey) wxkeeper serve --config a.yaml")
 
-            #expect(try await machine.run(reload).ending == .exited(0))
+            #expect(try await machine.run(reload).terminationStatus == .exited(0))
         }
     }
 
@@ -56,15 +56,18 @@ import Testing
             let node = try await machine.serve("wxkeeper serve --config now/a.yaml")
 
             for path in ["now/a.yaml", "$HOME/1/a.yaml", "./2/../now/a.yaml"] {
-                #expect(try await machine.run("wxkeeper reload --config \(path)").ending == .exited(0), "\(path)")
+                #expect(
+                    try await machine.run("wxkeeper reload --config \(path)").terminationStatus == .exited(0),
+                    "\(path)"
+                )
             }
-            #expect(try await machine.run(reload).ending == .exited(69))
+            #expect(try await machine.run(reload).terminationStatus == .exited(69))
 
             let relinkAndReload = "ln -sfn 2 now && wxkeeper reload --config now/a.yaml"
-            #expect(try await machine.run(relinkAndReload).ending == .exited(0))
+            #expect(try await machine.run(relinkAndReload).terminationStatus == .exited(0))
 
             await node.kill()
-            #expect(try await machine.run(relinkAndReload).ending == .exited(69))
+            #expect(try await machine.run(relinkAndReload).terminationStatus == .exited(69))
         }
     }
 
@@ -73,8 +76,8 @@ import Testing
             let app = "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret)"
             try await machine.serve("\(app) WXKEEPER_LISTEN=\(machine.address) WXKEEPER_STATE=a wxkeeper serve")
 
-            #expect(try await machine.run("WXKEEPER_STATE=a wxkeeper reload").ending == .exited(0))
-            #expect(try await machine.run("WXKEEPER_STATE=b wxkeeper reload").ending == .exited(69))
+            #expect(try await machine.run("WXKEEPER_STATE=a wxkeeper reload").terminationStatus == .exited(0))
+            #expect(try await machine.run("WXKEEPER_STATE=b wxkeeper reload").terminationStatus == .exited(69))
         }
     }
 
@@ -87,7 +90,7 @@ import Testing
             try await machine.serve("sh -c 'umask 0 && exec wxkeeper serve --config a.yaml'")
 
             #expect(try await machine.run("stat -c %a here/reload.sock").output == "600\n")
-            #expect(try await machine.run(reload).ending == .exited(0))
+            #expect(try await machine.run(reload).terminationStatus == .exited(0))
         }
     }
 
@@ -95,7 +98,7 @@ import Testing
         try await Machine.with { machine in
             let result = try await machine.run("echo '[ {' >a.yaml; \(reload)")
 
-            #expect(result.ending == .exited(78))
+            #expect(result.terminationStatus == .exited(78))
             #expect(result.errors.contains("a.yaml:"))
         }
     }
@@ -109,7 +112,7 @@ import Testing
             let result = try await machine.run("mv key good && mkfifo key && exec 3<>key && \(reload)")
             #expect(result.errors.contains("took more than 30 s"))
 
-            #expect(try await machine.run("mv good key && \(reload)").ending == .exited(0))
+            #expect(try await machine.run("mv good key && \(reload)").terminationStatus == .exited(0))
         }
     }
 }

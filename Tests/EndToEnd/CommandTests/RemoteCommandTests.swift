@@ -11,7 +11,7 @@ import WeChatSimulator
 
             #expect(try await machine.run("wxkeeper token \(appid)").output == token + "\n")
             #expect(try await machine.run("wxkeeper token --json").output.contains(#""access_token":"\#(token)""#))
-            #expect(try await machine.run("wxkeeper token >/dev/full").ending == .exited(1))
+            #expect(try await machine.run("wxkeeper token >/dev/full").terminationStatus == .exited(1))
             try await eventually("the ticket is printed") {
                 let line = try await machine.run("wxkeeper ticket \(appid)").output
                 return machine.wechat.isAlive(String(line.dropLast()))
@@ -79,7 +79,7 @@ import WeChatSimulator
         try await Machine.with { machine in
             let command = "wxkeeper alarm test --config a.yaml"
             try machine.configure()
-            #expect(try await machine.run(command).ending == .exited(78))
+            #expect(try await machine.run(command).terminationStatus == .exited(78))
 
             machine.wechat.rotateExternally(appid)
             let token = try #require(machine.wechat.token(of: appid))
@@ -89,7 +89,7 @@ import WeChatSimulator
             #expect(machine.wechat.messages.keys.joined().contains("【测试】"))
 
             machine.wechat.revoke(appid)
-            #expect(try await machine.run(command).ending == .exited(1))
+            #expect(try await machine.run(command).terminationStatus == .exited(1))
         }
     }
 

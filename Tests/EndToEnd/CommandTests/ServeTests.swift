@@ -97,7 +97,7 @@ import WeChatSimulator
 
             let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper version")
 
-            #expect(result.ending == .exited(1))
+            #expect(result.terminationStatus == .exited(1))
             #expect(result.errors.wholeMatch(of: /.*Docker.*20\.10\.10.*\n/) != nil)
         }
     }
@@ -254,7 +254,7 @@ import WeChatSimulator
             #expect(try await redis.run("HGET", "wxkeeper:{prod}:lease", "holder") == "")
 
             await redis.stop()
-            #expect(try await machine.run(release).ending == .exited(69))
+            #expect(try await machine.run(release).terminationStatus == .exited(69))
         }
     }
 }

@@ -30,7 +30,7 @@ import Testing
 
             for command in ["\(asService) \(check)", reload, "\(asService) \(reload)"] {
                 let result = try await machine.run(command)
-                #expect(result.ending == .exited(78), "\(command)")
+                #expect(result.terminationStatus == .exited(78), "\(command)")
                 #expect(result.errors.contains("a.yaml:4: clients[0].key.file"), "\(command)")
             }
 
@@ -44,7 +44,7 @@ import Testing
             try await serve(machine)
             for command in [reload, "\(asService) \(reload)"] {
                 let result = try await machine.run("chown root a.yaml && \(command)")
-                #expect(result.ending == .exited(78), "\(command)")
+                #expect(result.terminationStatus == .exited(78), "\(command)")
                 #expect(result.errors.contains("Permission denied"), "\(command)")
             }
         }
@@ -67,7 +67,7 @@ import Testing
 
             let result = try await machine.run("\(asOtherUser) \(reload)")
 
-            #expect(result.ending == .exited(1))
+            #expect(result.terminationStatus == .exited(1))
             #expect(result.errors.contains("reload.sock: permission denied"))
             #expect(!node.output.contains("code=reloaded"))
         }

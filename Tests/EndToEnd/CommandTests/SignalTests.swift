@@ -10,7 +10,9 @@ import Testing
             let node = try await machine.serve()
 
             node.send(.terminate)
-            try await node.waitUntil("it drains") { try await machine.run("wxkeeper health").ending == .exited(1) }
+            try await node.waitUntil("it drains") {
+                try await machine.run("wxkeeper health").terminationStatus == .exited(1)
+            }
             try await machine.run("wxkeeper token").checked()
             try await machine.run("wxkeeper health --live").checked()
 

@@ -6,7 +6,7 @@ import Testing
         try await Machine.with { machine in
             let result = try await machine.run("wxkeeper \(arguments)")
 
-            #expect(result.ending == .exited(0))
+            #expect(result.terminationStatus == .exited(0))
             #expect(result.errors.isEmpty)
         }
     }
@@ -27,7 +27,7 @@ import Testing
         try await Machine.with { machine in
             let result = try await machine.run("wxkeeper \(arguments)")
 
-            #expect(result.ending == .exited(Int32(status)))
+            #expect(result.terminationStatus == .exited(Int32(status)))
             #expect(!result.errors.isEmpty)
             #expect(!result.errors.contains(clientKey))
         }

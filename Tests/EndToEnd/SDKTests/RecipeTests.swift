@@ -80,5 +80,5 @@ private func hasNamespaces() async -> Bool {
         running: "unshare",
         namespaces + ["mount", "--bind", "/dev/null", "/etc/hosts"]
     )
-    return attempt?.ending == .exited(0)
+    return attempt?.terminationStatus == .exited(0)
 }

@@ -76,7 +76,7 @@ struct SDKCaller {
     func waitForRound(_ goal: Int) async throws {
         let timeout = Duration.seconds(isLongRun ? 600 : 120)
         try await eventually("\(name) reaches round \(goal)", within: timeout, every: .milliseconds(200)) {
-            if let ending = process.ending {
+            if let ending = process.terminationStatus {
                 throw LabError("\(name) \(ending): \(process.output)")
             }
             return rounds.count >= goal

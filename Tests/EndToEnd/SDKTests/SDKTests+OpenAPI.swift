@@ -19,7 +19,7 @@ extension SDKTests {
                 within: .seconds(600)
             )
 
-            #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
+            #expect(run.terminationStatus == .exited(0), "\(run.output)\(run.errors)")
             #expect(cluster.nodes.allSatisfy { $0.isRunning })
         }
     }

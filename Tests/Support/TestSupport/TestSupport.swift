@@ -34,7 +34,7 @@ package let repositoryPath: String = {
 /// Tests need them to run a process as PID 1 or to mount a file system.
 package func canUnshare() async -> Bool {
     let result = try? await ProcessResult(running: "unshare", ["-Urpf", "true"])
-    return result?.ending == .exited(0)
+    return result?.terminationStatus == .exited(0)
 }
 
 /// Runs `body` with a new Redis server, started with the given command-line arguments.

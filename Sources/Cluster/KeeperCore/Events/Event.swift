@@ -8,10 +8,10 @@ package indirect enum Event: Sendable {
     /// The store has published a change notification.
     ///
     /// These hints only reduce latency, and may be lost.
-    case hinted
+    case hintReceived
     case replied(to: StoreCommand, Result<StoreReply, StoreError>)
-    case called(CredentialID, CallOutcome)
-    case probed(CredentialID, ProbeOutcome)
+    case callCompleted(CredentialID, CallOutcome)
+    case probeCompleted(CredentialID, ProbeOutcome)
     /// The other node's response, or nil if there was none or it failed authentication.
     case forwarded(Forward, RefreshResponse?)
     /// A caller requests a refresh.
@@ -24,7 +24,7 @@ package indirect enum Event: Sendable {
     /// are then left alone.
     case configured([AppSpec], changed: Set<AppID>? = nil)
     /// The shell has compared this node's `Inventory` with its peers' inventories.
-    case compared(Comparison)
+    case inventoriesCompared(Comparison)
     /// An operator wants another node to lead.
     case stepDown
     /// The process is shutting down.

@@ -59,12 +59,12 @@ extension CredentialKeeper {
             // Trust the caller's report, unless rotating would invalidate the previous token while it is still in use.
             let isSafeToReplace = !policy.fetchRotates || context.now - current.fetchedAt >= context.schedule.overlap
             if isReported, isSafeToReplace, duty(context).callsWeChat {
-                liveness.recordExplainedDeath()
+                liveness.recordExpectedDeath()
             }
         case .inconclusive(let failure):
             // Trust the caller's report here too, because a fetch may succeed even though probes cannot.
             if isReported, policy.canFetchFromAnyAddress, failure.contact == .addressRejected {
-                liveness.recordExplainedDeath()
+                liveness.recordExpectedDeath()
             }
         }
 
@@ -89,10 +89,10 @@ extension CredentialKeeper {
         let hasExpired = credential.expiresAt <= context.now
 
         if liveness.isInDoubt {
-            liveness.recordExplainedDeath()
+            liveness.recordExpectedDeath()
             context.note(.foundDead(id))
         } else if hasExpired || !hasSeenAllCalls {
-            liveness.recordExplainedDeath()
+            liveness.recordExpectedDeath()
         } else {
             liveness.recordEarlyDeath(at: context.now)
             context.note(.diedEarly(id, errcode: errcode))

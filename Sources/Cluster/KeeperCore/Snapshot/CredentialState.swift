@@ -90,7 +90,7 @@ package struct CredentialState: Equatable, Sendable {
     }
 
     /// Whether there is a credential to serve that is not marked as dead.
-    func works(at now: Instant) -> Bool { isValid(at: now) && trust != .dead }
+    func isUsable(at now: Instant) -> Bool { isValid(at: now) && trust != .dead }
 
     /// How long to keep serving the credential after it expires.
     ///
@@ -115,7 +115,7 @@ package struct CredentialState: Equatable, Sendable {
     ///
     /// Every counter, table row and metric is derived from this one definition.
     func condition(at now: Instant) -> CredentialStatus.Condition {
-        guard works(at: now) else { return .missing }
+        guard isUsable(at: now) else { return .missing }
         if lastFailure != nil { return .failing }
         return showsDoubt(at: now) ? .inDoubt : .healthy
     }
@@ -142,7 +142,7 @@ package struct CredentialState: Equatable, Sendable {
     func alarms(isSingleNode: Bool, at now: Instant) -> [ClusterAlarm] {
         var alarms: [ClusterAlarm] = []
         let waitsForRedis = policy.fetchRotates && isStoreUnavailable && !isSingleNode
-        if !works(at: now) {
+        if !isUsable(at: now) {
             alarms.append(.noToken(id, waitsForRedis ? FetchFailure(.needsStore) : reasonForNoToken))
         } else if let credential, waitsForRedis {
             alarms.append(.classicExpiring(id, timeLeft: guaranteedTimeLeft(of: credential, at: now)))
@@ -172,7 +172,7 @@ package struct CredentialState: Equatable, Sendable {
 
     private func remainingLifetime(at now: Instant) -> Duration? {
         guard let credential else { return nil }
-        return works(at: now) ? (credential.expiresAt - now).atLeastZero : .zero
+        return isUsable(at: now) ? (credential.expiresAt - now).atLeastZero : .zero
     }
 
     private func externalRotations(at now: Instant) -> ExternalRotations? {

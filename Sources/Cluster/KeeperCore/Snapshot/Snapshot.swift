@@ -209,7 +209,7 @@ package struct Snapshot: Sendable {
         var alarmsByID: [CredentialID: [ClusterAlarm]] = [:]
         for (id, state) in credentials {
             // A ticket cannot be fetched without its app's token, and one alarm is enough for both.
-            if let parent = id.parent, credentials[parent]?.works(at: now) == false { continue }
+            if let parent = id.parent, credentials[parent]?.isUsable(at: now) == false { continue }
 
             let alarms = state.alarms(isSingleNode: isSingleNode, at: now)
             if !alarms.isEmpty {

@@ -97,7 +97,7 @@ struct ChangeCoordinator: Sendable {
     private func stateAfterNextTick() async -> NodeState {
         let start = clock.now
         let state = await withTimeout(Self.tickTimeout) {
-            await inbox.send(.hinted, until: { $0.state.isConfirmed(since: start) })
+            await inbox.send(.hintReceived, until: { $0.state.isConfirmed(since: start) })
         }
         return state ?? table.node
     }

@@ -26,9 +26,9 @@ struct ActionPerformer: Sendable {
         case .send(let command):
             .replied(to: command, await send(command, before: start + schedule.commandTimeout))
         case .call(let call):
-            .called(call.credentialID, await fetch(call))
+            .callCompleted(call.credentialID, await fetch(call))
         case .probe(let probe):
-            .probed(probe.credentialID, await check(probe))
+            .probeCompleted(probe.credentialID, await check(probe))
         case .forward(let forward):
             .forwarded(forward, await send(forward))
         case .respond, .note, .publish, .publishAll, .unpublish:

@@ -89,10 +89,10 @@ package struct NodeMetrics: Sendable {
             if case .failure = result {
                 failedTicks += 1
             }
-        case (.call(let call), .called(_, let outcome)):
+        case (.call(let call), .callCompleted(_, let outcome)):
             calls.record(duration)
             callResults[call.kind.label, default: LabeledCounter()].increment(CallResult(outcome))
-        case (.probe, .probed(_, let outcome)):
+        case (.probe, .probeCompleted(_, let outcome)):
             calls.record(duration)
             callResults["probe", default: LabeledCounter()].increment(CallResult(outcome))
         case (.forward, .forwarded(_, let response)):

@@ -41,7 +41,7 @@ package final class LabNode: Sendable {
 
     package var isRunning: Bool {
         guard let process else { return false }
-        return process.ending == nil
+        return process.terminationStatus == nil
     }
 
     /// Whether the node reports that it is the leader.
@@ -66,9 +66,9 @@ package final class LabNode: Sendable {
         guard let process else { return }
         process.send(.terminate)
 
-        let ending = try await process.ended()
-        guard ending == .exited(0) else {
-            throw LabError("node \(name) \(ending) after SIGTERM:\n\(process.lastOutput)")
+        let status = try await process.ended()
+        guard status == .exited(0) else {
+            throw LabError("node \(name) \(status) after SIGTERM:\n\(process.lastOutput)")
         }
     }
 
@@ -99,10 +99,12 @@ package final class LabNode: Sendable {
     ///
     /// Exit status 0 and SIGKILL do not count as crashes.
     func checkForCrashes() throws {
-        let intendedEndings: [ChildProcess.Ending] = [.exited(0), .signaled(ChildProcess.Signal.kill.rawValue)]
+        let expectedStatuses: [ChildProcess.TerminationStatus] = [
+            .exited(0), .signaled(ChildProcess.Signal.kill.rawValue),
+        ]
         for process in processes.withLock({ $0 }) {
-            guard let ending = process.ending, !intendedEndings.contains(ending) else { continue }
-            throw LabError("node \(name) crashed, \(ending):\n\(process.lastOutput)")
+            guard let status = process.terminationStatus, !expectedStatuses.contains(status) else { continue }
+            throw LabError("node \(name) crashed, \(status):\n\(process.lastOutput)")
         }
     }
 

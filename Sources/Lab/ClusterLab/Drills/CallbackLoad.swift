@@ -92,7 +92,7 @@ package final class CallbackLoad: Sendable {
         let front = cluster.front
         let pusher = SimulatedPusher(url: "\(front.url)/callback/\(Self.app)", keys: keys, caFile: front.caFile)
         let message = SimulatedPusher.text("message \(number)")
-        record(try await pusher.push(message, options), to: message)
+        record(try await pusher.push(message, options), for: message)
     }
 
     /// Takes subscribers down (all of them by default).
@@ -154,7 +154,7 @@ package final class CallbackLoad: Sendable {
         state.withLock { $0.listener = listener }
     }
 
-    private func record(_ outcome: SimulatedPusher.Outcome, to message: String) {
+    private func record(_ outcome: SimulatedPusher.Outcome, for message: String) {
         state.withLock { state in
             if outcome.isAcknowledged {
                 state.acknowledged.insert(message)

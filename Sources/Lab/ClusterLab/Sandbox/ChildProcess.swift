@@ -7,7 +7,7 @@ import SystemPackage
 ///
 /// It and its descendants are killed when the parent exits, even on `kill -9`.
 package final class ChildProcess: Sendable {
-    package enum Ending: Equatable, Sendable {
+    package enum TerminationStatus: Equatable, Sendable {
         case exited(Int32)
         case signaled(Int32)
     }
@@ -34,8 +34,8 @@ package final class ChildProcess: Sendable {
     package let processID: Int32
     /// The file that receives standard output and standard error.
     package let log: String
-    private let process: Task<Ending, any Error>
-    private let knownEnding = Mutex<Ending?>(nil)
+    private let process: Task<TerminationStatus, any Error>
+    private let knownStatus = Mutex<TerminationStatus?>(nil)
 
     init(_ command: [String], environment: [String: String], log: String) async throws {
         let (processIDs, continuation) = AsyncStream.makeStream(of: Int32.self)
@@ -53,7 +53,7 @@ package final class ChildProcess: Sendable {
         self.log = log
         self.process = process
 
-        // Set `ending` even if nothing else waits for the process.
+        // Set `terminationStatus` even if nothing else waits for the process.
         Task { await wait() }
     }
 
@@ -61,14 +61,14 @@ package final class ChildProcess: Sendable {
     package var output: String { (try? readFile(log)) ?? "" }
 
     /// How the process ended, or nil while it is running.
-    package var ending: Ending? { knownEnding.withLock { $0 } }
+    package var terminationStatus: TerminationStatus? { knownStatus.withLock { $0 } }
 
     /// The end of the output, for error messages.
     var lastOutput: Substring { output.suffix(2000) }
 
     /// Sends a signal if the process is still running.
     package func send(_ signal: Signal) {
-        guard ending == nil else { return }
+        guard terminationStatus == nil else { return }
         Glibc.kill(processID, signal.rawValue)
     }
 
@@ -80,9 +80,9 @@ package final class ChildProcess: Sendable {
 
     /// Waits for the process to exit, and throws after `timeout`.
     @discardableResult
-    package func ended(within timeout: Duration = .seconds(60)) async throws -> Ending {
+    package func ended(within timeout: Duration = .seconds(60)) async throws -> TerminationStatus {
         try await eventually("the process exits:\n\(lastOutput)", within: timeout, every: .milliseconds(5)) {
-            ending != nil
+            terminationStatus != nil
         }
         return await wait()
     }
@@ -95,11 +95,11 @@ package final class ChildProcess: Sendable {
     /// Waits until `condition` is true, and throws with the last output if the process exits first.
     package func waitUntil(_ expectation: String, _ condition: () async throws -> Bool) async throws {
         try await eventually("\(expectation):\n\(lastOutput)") {
-            // Read `ending` first, so that a process that meets the condition just before it exits still passes.
-            let ending = ending
+            // Read the status first, so that a process that meets the condition just before it exits still passes.
+            let terminationStatus = terminationStatus
             if try await condition() { return true }
-            if let ending {
-                throw LabError("process \(ending) while waiting until \(expectation):\n\(lastOutput)")
+            if let terminationStatus {
+                throw LabError("process \(terminationStatus) while waiting until \(expectation):\n\(lastOutput)")
             }
             return false
         }
@@ -115,11 +115,11 @@ package final class ChildProcess: Sendable {
     }
 
     @discardableResult
-    private func wait() async -> Ending {
+    private func wait() async -> TerminationStatus {
         // 127 is what a shell reports for a command that it cannot run.
-        let ending = (try? await process.value) ?? .exited(127)
-        knownEnding.withLock { $0 = ending }
-        return ending
+        let terminationStatus = (try? await process.value) ?? .exited(127)
+        knownStatus.withLock { $0 = terminationStatus }
+        return terminationStatus
     }
 
     /// Runs the command to completion in its own session and process group.
@@ -128,7 +128,7 @@ package final class ChildProcess: Sendable {
         environment: [String: String],
         log: String,
         onStart: @Sendable (_ processID: Int32) -> Void
-    ) async throws -> Ending {
+    ) async throws -> TerminationStatus {
         let logFile = try FileDescriptor.open(
             FilePath(log),
             .writeOnly,

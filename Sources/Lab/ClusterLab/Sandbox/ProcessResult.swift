@@ -10,7 +10,7 @@ package struct ProcessResult: Sendable {
         cd "$1" && shift && exec "$@"
         """
 
-    package let ending: ChildProcess.Ending
+    package let terminationStatus: ChildProcess.TerminationStatus
     /// Standard output.
     package let output: String
     /// Standard error.
@@ -34,13 +34,17 @@ package struct ProcessResult: Sendable {
             let shellArguments = ["-c", Self.launcher, sandbox.path, folder] + command
             let child = try await sandbox.start("/bin/sh", shellArguments, environment: environment)
 
-            let ending = try await child.ended(within: timeout)
-            return ProcessResult(ending: ending, output: child.output, errors: try readFile(sandbox.path + "/errors"))
+            let terminationStatus = try await child.ended(within: timeout)
+            return ProcessResult(
+                terminationStatus: terminationStatus,
+                output: child.output,
+                errors: try readFile(sandbox.path + "/errors")
+            )
         }
     }
 
-    private init(ending: ChildProcess.Ending, output: String, errors: String) {
-        self.ending = ending
+    private init(terminationStatus: ChildProcess.TerminationStatus, output: String, errors: String) {
+        self.terminationStatus = terminationStatus
         self.output = output
         self.errors = errors
     }
@@ -48,8 +52,8 @@ package struct ProcessResult: Sendable {
     /// Returns the output, or throws if the exit status is not 0.
     @discardableResult
     package func checked() throws -> String {
-        guard ending == .exited(0) else {
-            throw LabError("a command \(ending): \(errors)\(output)")
+        guard terminationStatus == .exited(0) else {
+            throw LabError("a command \(terminationStatus): \(errors)\(output)")
         }
         return output
     }

@@ -248,14 +248,14 @@ final class SimulatedNode {
     private func make(_ call: Action.Call) {
         let id = call.credentialID
         if let weChatFailure, weChatFailure.contact == .addressRejected {
-            handle(.called(id, .rejected(Rejection(failure: weChatFailure, reaction: .slowly))))
+            handle(.callCompleted(id, .rejected(Rejection(failure: weChatFailure, reaction: .slowly))))
         } else if hasWrongSecret {
-            handle(.called(id, .rejected(Rejection(errcode: 40125, .stop))))
+            handle(.callCompleted(id, .rejected(Rejection(errcode: 40125, .stop))))
         } else if weChatFailure != nil || now >= call.deadline {
-            handle(.called(id, .notSent(.timeout)))
+            handle(.callCompleted(id, .notSent(.timeout)))
         } else {
             let request = PendingRequest<CallOutcome>(from: self, within: seconds(until: call.deadline)) { outcome in
-                .called(id, outcome ?? .unknown(.timeout))
+                .callCompleted(id, outcome ?? .unknown(.timeout))
             }
             world.send(call, from: self, request)
         }
@@ -263,7 +263,7 @@ final class SimulatedNode {
 
     private func make(_ probe: Action.Probe) {
         let outcome = weChatFailure.map(ProbeOutcome.inconclusive) ?? world.weChat.probe(probe.token, at: world.now)
-        deliver(.probed(probe.credentialID, outcome), after: world.latency())
+        deliver(.probeCompleted(probe.credentialID, outcome), after: world.latency())
     }
 
     private func send(_ forward: Forward) {

@@ -61,7 +61,7 @@ extension World {
 
         replicate()
         for node in nodes where node.canReachRedis && !chance(lossRate) {
-            node.deliver(.hinted, after: latency())
+            node.deliver(.hintReceived, after: latency())
         }
 
         switch command {

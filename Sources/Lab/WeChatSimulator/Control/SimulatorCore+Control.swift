@@ -172,7 +172,7 @@ extension SimulatorCore {
             resultField: state?.isAlive ?? false,
             "remaining_ms": state?.remaining.milliseconds ?? 0,
             "promised_ms": state?.nominalRemaining.milliseconds ?? 0,
-            "newer": state?.newer,
+            "newer": state?.successorCount,
             "revoked": state?.isRevoked ?? false,
             "appid": state?.owner,
             "type": state?.type.name,

@@ -11,7 +11,7 @@ package struct IssuedCredentialState: Sendable {
     /// The remaining lifetime according to the original `expires_in`.
     package let nominalRemaining: Duration
     /// How many newer credentials have been issued.
-    package let newer: Int
+    package let successorCount: Int
     package let isRevoked: Bool
 
     package var isAlive: Bool { remaining > .zero }
@@ -89,14 +89,14 @@ struct CredentialIssuer: Sendable {
         guard let index = history.lastIndex(where: { $0.value == value }) else { return nil }
 
         let credential = history[index]
-        let newer = history.count - 1 - index
-        let wasInvalidated = credential.isRevoked || newer > 1
+        let successorCount = history.count - 1 - index
+        let wasInvalidated = credential.isRevoked || successorCount > 1
         return IssuedCredentialState(
             owner: series.owner,
             type: series.type,
             remaining: wasInvalidated ? .zero : (credential.usableUntil - now).atLeastZero,
             nominalRemaining: (credential.expiresAt - now).atLeastZero,
-            newer: newer,
+            successorCount: successorCount,
             isRevoked: credential.isRevoked
         )
     }

@@ -97,7 +97,7 @@ extension SimulatorCore {
 
         guard token.isAlive else {
             // WeChat reports a replaced token as "not latest", while WeCom reports it as expired.
-            let isNotLatest = token.newer > 0 && !isWeCom
+            let isNotLatest = token.successorCount > 0 && !isWeCom
             throw isNotLatest ? invalid : .tokenExpired
         }
         guard app.allows(call.address) else {

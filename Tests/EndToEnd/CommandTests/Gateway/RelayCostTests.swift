@@ -23,7 +23,7 @@ import Testing
                 "\(relay.variables) prlimit --cpu=3 wxkeeper check --live --config a.yaml"
             )
 
-            #expect(check.ending == .exited(0))
+            #expect(check.terminationStatus == .exited(0))
         }
     }
 

@@ -193,7 +193,7 @@ import WeChatSimulator
             try machine.configure(app + "wechat: { proxy: 'http://127.0.0.1:1' }")
             let check = try await machine.run("wxkeeper check --live --config a.yaml")
 
-            #expect(check.ending == .exited(69))
+            #expect(check.terminationStatus == .exited(69))
             #expect(check.output.contains("✓ own"))
         }
     }

@@ -170,8 +170,10 @@ import WeChatSimulator
             )
 
             let check = "wxkeeper check --live --config a.yaml"
-            #expect(try await machine.run("env -u SSL_CERT_FILE -u SSL_CERT_DIR \(check)").ending != .exited(0))
-            #expect(try await machine.run("\(variables) \(check)").ending == .exited(0))
+            #expect(
+                try await machine.run("env -u SSL_CERT_FILE -u SSL_CERT_DIR \(check)").terminationStatus != .exited(0)
+            )
+            #expect(try await machine.run("\(variables) \(check)").terminationStatus == .exited(0))
         }
     }
 

@@ -50,7 +50,7 @@ import Testing
 
             for version in ["--tls-max 1.2", "--tlsv1.3"] {
                 let request = "curl -sSf --cacert pem \(version) https://\(machine.address)/livez"
-                let ending = try await machine.run("OPENSSL_CONF=/dev/null \(request)").ending
+                let ending = try await machine.run("OPENSSL_CONF=/dev/null \(request)").terminationStatus
                 #expect(ending == .exited(0), "\(version)")
             }
         }
@@ -62,7 +62,7 @@ import Testing
 
             let check = try await machine.run("wxkeeper check --config a.yaml")
 
-            #expect(check.ending == .exited(78))
+            #expect(check.terminationStatus == .exited(78))
             #expect(check.errors.contains("a weak key or signature"))
         }
     }
@@ -75,7 +75,7 @@ import Testing
 
             let check = try await machine.run("wxkeeper check --config a.yaml")
 
-            #expect(check.ending == .exited(78))
+            #expect(check.terminationStatus == .exited(78))
             #expect(check.errors.contains("a weak key or signature"))
         }
     }

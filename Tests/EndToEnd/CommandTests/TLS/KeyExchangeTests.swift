@@ -15,13 +15,13 @@ import Testing
             try await machine.start("\(Self.noOpenSSLConfig) wxkeeper serve --config a.yaml").waitFor("code=listening")
 
             for offer in ["ffdhe8192", "ffdhe4096", "ffdhe2048", "P-521", "X448"] {
-                let ending = try await connect(to: machine, "-tls1_3 -groups \(offer)").ending
+                let ending = try await connect(to: machine, "-tls1_3 -groups \(offer)").terminationStatus
                 #expect(ending == .exited(1), "\(offer)")
             }
-            #expect(try await connect(to: machine, "-tls1_2 -cipher kDHE").ending == .exited(1))
+            #expect(try await connect(to: machine, "-tls1_2 -cipher kDHE").terminationStatus == .exited(1))
             #expect(try await connect(to: machine, "-groups ffdhe8192:X25519").output.contains("Temp Key: X25519"))
             for offer in ["-groups P-256", "-groups P-384", "-tls1_2"] {
-                let ending = try await connect(to: machine, offer).ending
+                let ending = try await connect(to: machine, offer).terminationStatus
                 #expect(ending == .exited(0), "\(offer)")
             }
         }

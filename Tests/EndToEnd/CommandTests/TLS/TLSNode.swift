@@ -60,7 +60,8 @@ struct TLSNode {
 
     /// Whether the node presents the named certificate on new connections.
     func isServing(_ name: String) async throws -> Bool {
-        try await machine.run("curl -sf --cacert \(name).pem https://\(machine.address)/livez").ending == .exited(0)
+        try await machine.run("curl -sf --cacert \(name).pem https://\(machine.address)/livez").terminationStatus
+            == .exited(0)
     }
 
     func waitUntilServing(_ name: String) async throws {

@@ -8,7 +8,7 @@ struct Liveness: Equatable {
         case unexplained
         /// There is no sign that another program replaced the token, or we only heard about it from a caller or the
         /// leader.
-        case explained
+        case expected
 
         var fetchCause: FetchCause { self == .unexplained ? .diedEarly : .invalid }
     }
@@ -78,8 +78,8 @@ struct Liveness: Equatable {
 
     // MARK: Death
 
-    mutating func recordExplainedDeath() {
-        death = .explained
+    mutating func recordExpectedDeath() {
+        death = .expected
     }
 
     mutating func recordEarlyDeath(at moment: Instant) {
@@ -88,7 +88,7 @@ struct Liveness: Equatable {
     }
 
     mutating func adoptLeaderStatus(isDead: Bool) {
-        death = isDead ? .explained : nil
+        death = isDead ? .expected : nil
     }
 
     /// Marks the token as alive after WeChat returns it again.
