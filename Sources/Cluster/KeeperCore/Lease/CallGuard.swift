@@ -1,17 +1,19 @@
 /// Decides when a node may make a rotating call for an app, so that two such calls never overlap.
 ///
-/// A rotating call retires the previous token, so two concurrent calls would retire each other's tokens. The lease
+/// A *rotating call* is any fetch of a classic token, or a forced refresh of a stable one.
+///
+/// Each such call retires the previous token, so two concurrent calls would retire each other's tokens. The lease
 /// cannot prevent that: a paused leader may still believe that it leads, and WeChat cannot check a fencing token.
 /// Instead, each call is recorded in the store and has a time limit W (`Schedule.callWindow`). There are five rules:
 ///
 /// 1. **Announce, then call.** `begin` writes the call to the app's record, with a compare-and-set on the record and
-///    the term. The node calls WeChat only if the store confirms this in time, so the call is over, even on WeChat's
-///    side, W after `begin` was sent.
+///    the leader's term number (`Epoch`). The node calls WeChat only if the store confirms this in time, so the call is
+///    over, even on WeChat's side, W after `begin` was sent.
 /// 2. **Wait for an open call.** A node that sees an open call waits for that call's W before it announces its own. It
 ///    saw the call after it was announced, so the call is over by then.
 /// 3. **A missing record is an open call**, because the record may have contained one.
 /// 4. **After a change of Redis, wait W**, because the new server may have lost an open call.
-/// 5. **Store only under the open call.** The store accepts a token only if its call is still the open one, so a late
+/// 5. **Store only under the open call.** `store` accepts a token only if its call is still the open one, so a late
 ///    result can neither overwrite a newer token nor close another node's call.
 ///
 /// To see why this is enough, take a call and any later `begin`. If the record still shows the call, the second node
@@ -19,10 +21,17 @@
 /// it, the second node saw a missing record (rule 3) or a different server (rule 4), and has waited W since. Each node
 /// measures these waits on its own clock, so clocks do not need to be synchronized.
 ///
+/// `put` needs no open call, because it only writes back a known token or saves the result of a non-rotating call. It
+/// is a compare-and-set on the record's version, and never closes a call or clears the doubt flag.
+///
 /// The rules assume that W is long enough, that no other Redis client removes an open call from a record, and that two
 /// Redis masters never both confirm announcements. With Sentinel, an old master stops confirming them once it has lost
-/// its replicas. Rules 3 and 4 use the longest W that this node has seen. They may not account for a node that died
-/// before Redis lost its data.
+/// its replicas. Rules 3 and 4 use the longest W that this node has seen. That can be too short if it started just
+/// after Redis lost its data, since it cannot know that a dead or unreachable node had a longer `wechat.timeout`.
+///
+/// W allows for a 250 ms freeze between the last deadline check and the send. After a longer one, two calls can overlap
+/// at WeChat. Rule 5 still protects the record and marks it as in doubt, so the leader fetches again. If the late node
+/// dies first, a client's report or the routine check finds the invalid token.
 struct CallGuard {
     /// The revision of the record as we last saw it, or nil if it was missing.
     ///
