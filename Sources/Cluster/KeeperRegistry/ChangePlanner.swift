@@ -138,7 +138,7 @@ struct ChangePlanner {
 
     /// Removes an app's entry.
     ///
-    /// If the file defines the app too, the app stays and the conflict is resolved.
+    /// If the file defines the app too, only the duplicate entry is removed.
     private func removeApp(_ id: AppID) throws(ChangeRejection) -> Change {
         try checkPrecondition()
         guard registry.entry(defining: .app(id)) != nil else {

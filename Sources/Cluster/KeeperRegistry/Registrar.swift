@@ -83,7 +83,7 @@ package final class Registrar: Sendable {
             _ = await Task.pause(for: Self.pollPeriod)
             await replica.synchronize()
         }
-        // Detect an unwritable folder at startup, rather than when the operator urgently needs to revoke a key.
+        // Detect an unwritable state directory at startup, not when the operator urgently needs to revoke a key.
         if replica.state.directory.configuration.clients.contains(where: { $0.can(.admin) }) {
             try? await replica.checkDisk()
         }

@@ -25,7 +25,7 @@ struct PushCommand: AsyncParsableCommand {
     @Flag(help: "Send the push twice concurrently.")
     var overlap = false
 
-    @Option(help: "Send an invalid push with this flaw.")
+    @Option(help: "Send a deliberately invalid push of the given kind.")
     var flaw: SimulatedPusher.Flaw?
 
     func run() async throws {

@@ -70,9 +70,9 @@ package struct TLSClientContext: Sendable {
         return ([file] + folders.flatMap(hashedFiles)).filter { FileManager.default.fileExists(atPath: $0) }
     }
 
-    /// The certificates that `openssl rehash` has linked in a folder, with names such as `82965258.0`.
+    /// The certificates that `openssl rehash` has linked in a directory, with names such as `82965258.0`.
     ///
-    /// NIOSSL 2.37 fails if it is given the folder itself.
+    /// NIOSSL 2.37 fails if it is given the directory itself.
     private static func hashedFiles(in folder: String) -> [String] {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
         return names.filter { $0.wholeMatch(of: /[0-9a-f]{8}\.\d+/) != nil }.map { "\(folder)/\($0)" }

@@ -174,7 +174,7 @@ package actor CurlClient {
                 // Capture `self` so that this closure is isolated to the actor.
                 self.preconditionIsolated()
 
-                // Check again, because a round may have run while the task was suspended.
+                // Check again, because the event loop may have run while the task was suspended.
                 if transfer.hasEnded || transfer.hasReached(milestone) {
                     continuation.resume()
                 } else {

@@ -68,8 +68,8 @@ import Synchronization
         while !state.withLock({ $0.isStopped }) {
             runJobs()
             let nextRound = performRound()
-            // Run the tasks that the round has resumed. If one of them adds or unpauses a transfer, libcurl ends the
-            // sleep early by itself, and the next round computes a new deadline. Otherwise they can only end a
+            // Run the tasks that this pass has resumed. If one of them adds or unpauses a transfer, libcurl ends the
+            // sleep early by itself, and the next pass computes a new deadline. Otherwise they can only end a
             // transfer, which never makes a deadline earlier.
             runJobs()
             sleep(until: nextRound)

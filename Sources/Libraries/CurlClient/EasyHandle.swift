@@ -5,7 +5,7 @@ import Glibc
 /// Owns the libcurl easy handle for one request, along with the memory it references.
 ///
 /// SAFETY: The handle, its error buffer and its lists live until `deinit`, which frees the handle first. libcurl copies
-/// the strings that it is given, and we copy those that it returns. Each setter must be used with options of its type.
+/// the strings we pass in, and we copy the ones it returns. Each setter must be used with options of its type.
 @safe final class EasyHandle {
     /// The address of the handle, which identifies it in libcurl's messages.
     typealias ID = Int
@@ -95,7 +95,7 @@ import Glibc
         while let header = unsafe next {
             let name = unsafe Self.bytes(of: header.pointee.name)
             var value = unsafe Self.bytes(of: header.pointee.value)
-            // For an empty value, libcurl 7.88 returns the end of the line.
+            // For an empty value, libcurl 7.88 returns the line terminator.
             value.removeFirst(value.prefix(while: \.isSpaceOrControl).count)
 
             if !name.isEmpty, name.allSatisfy(\.isVisible) {

@@ -3,11 +3,11 @@ import CCurl
 
 /// The state of a single libcurl request, including its buffers and outcome.
 ///
-/// The transfer is updated by libcurl's callbacks. After each round, the client resumes the task that is
-/// waiting for it.
+/// The transfer is updated by libcurl's callbacks. After each pass of the libcurl event loop, the client resumes the
+/// task that is waiting for it.
 ///
-/// SAFETY: A `CurlStream` carries the reference between threads, but only hands it back to its client. So all use is on
-/// libcurl's thread. Only `deinit` may run elsewhere, after libcurl has released the handle.
+/// SAFETY: A `CurlStream` carries the reference between threads, but only hands it back to its client. The transfer is
+/// therefore only accessed on libcurl's thread. Only `deinit` may run elsewhere, after libcurl has released the handle.
 final class Transfer: @unchecked Sendable {
     /// An event that a task can wait for.
     ///
@@ -307,8 +307,8 @@ extension Transfer {
 
     /// Decides whether libcurl may send the request on the connection that it has just set up or reused.
     ///
-    /// This is the last point at which we know that nothing was sent. libcurl calls it before every attempt, so it is
-    /// what keeps a request from being sent twice or too late.
+    /// This is the last point at which we know that nothing was sent. libcurl calls this method before every attempt,
+    /// which lets us stop duplicate or late sends.
     private func maySend(from port: CInt) -> Bool {
         if wasSent {
             // When a keep-alive connection dies without a response, libcurl silently retries on a new one.
@@ -330,7 +330,7 @@ extension Transfer {
         thread.track(socket: socket)
     }
 
-    /// Copies the next bytes of the request's body into libcurl's buffer, and returns their count.
+    /// Copies the next bytes of the request body into libcurl's buffer, and returns their count.
     ///
     /// Zero ends the body.
     private func provideBody(into buffer: UnsafeMutableRawBufferPointer) -> Int {

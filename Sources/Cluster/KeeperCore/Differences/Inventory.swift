@@ -6,7 +6,7 @@ package struct Inventory: Equatable, Codable, Sendable {
         case app(AppID)
         case client(String)
 
-        /// The appid or the client's id.
+        /// The appid or the client ID.
         package var name: String {
             switch self {
             case .app(let id): id.rawValue

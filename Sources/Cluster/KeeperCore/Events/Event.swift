@@ -20,12 +20,12 @@ package indirect enum Event: Sendable {
     case refreshRequested(WaiterID, RefreshRequest, isForwarded: Bool)
     /// The list of apps has been replaced.
     ///
-    /// There can be thousands of apps, so `changed` may name the ones that were added, edited or removed. The others
-    /// are then left alone.
+    /// If set, `changed` lists the apps that were added, edited or removed. The rest, which can number in the
+    /// thousands, are skipped.
     case configured([AppSpec], changed: Set<AppID>? = nil)
     /// The shell has compared this node's `Inventory` with its peers' inventories.
     case inventoriesCompared(Comparison)
-    /// An operator wants another node to lead.
+    /// An operator has asked this node to step down.
     case stepDown
     /// The process is shutting down.
     ///

@@ -74,7 +74,7 @@ extension CredentialKeeper {
         }
     }
 
-    /// Clears any failure left by a forced refresh or a check, unless an upcoming fetch will clear it.
+    /// Clears the last failure now that the token is known to work, unless a pending fetch is about to do so.
     private mutating func handleLiveToken(_ context: NodeContext) {
         let isRenewalDue = context.now >= renewalTime(context.schedule)
         let isFetchPending = policy.watchMethod == .fetch || liveness.isInDoubt || isRenewalDue

@@ -1,8 +1,8 @@
 /// A node's role for one credential.
 ///
 /// `stable_token` without `force_refresh`, WeCom's `gettoken` and the ticket calls replace nothing, so they are
-/// safe without the store. During a store outage, the last leader keeps fetching them, and the other nodes ask it
-/// for the results.
+/// safe without the store. During a store outage, the most recent leader (the *last leader*) keeps fetching them,
+/// and the other nodes ask it for the results.
 ///
 /// A credential that is fetched this way is *provisional*. It has no version, because versions come from the store's
 /// clock. It is therefore never written to the store, and no record can outrank it. It is replaced only by a result

@@ -27,7 +27,7 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
     /// This can be a ticket only in requests between nodes.
     package var credentialID: CredentialID
     package var reason: Reason
-    /// The request's id in the audit log.
+    /// The request ID in the audit log.
     package var trace: String?
     /// The fingerprint of the credential that the sending node serves, or nil for a classic token.
     ///

@@ -39,7 +39,7 @@ package struct CredentialStatus: Equatable, Sendable {
     package var lifetime: Duration?
     /// The time since it was fetched.
     package var age: Duration?
-    /// Whether it is dead, or a call may have replaced it.
+    /// Whether the credential is dead or may have been replaced.
     package var isInDoubt: Bool
     /// Why the last call failed.
     package var lastFailure: FetchFailure?

@@ -61,7 +61,7 @@ struct PeerClient: Sendable {
 
     /// Asks a node to apply an entry that is in the store.
     ///
-    /// Returns false if it has not applied it or does not respond.
+    /// Returns false if the peer has not applied the change or does not respond.
     func hasApplied(_ header: RegistryEntry.Header, at node: Member, timeout: Duration) async -> Bool {
         let reply = try? await ask(.catchUp(header), of: node, timeout: timeout)
         return reply == .caughtUp(true)

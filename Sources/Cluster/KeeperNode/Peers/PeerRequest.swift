@@ -4,8 +4,8 @@ import KeeperRegistry
 /// A request from one node to another, sent with `POST /internal/refresh`.
 ///
 /// Both the request and the reply are encrypted, so another program on the recipient's address can neither read the
-/// request nor forge a reply. Replays fail too: a request is accepted only once and by one process, and a reply can be
-/// decrypted only for its own request.
+/// request nor forge a reply. Replays fail too: a request is accepted only once, and only by its intended recipient.
+/// A reply can be decrypted only for its own request.
 ///
 /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 struct PeerRequest: Codable {
@@ -13,7 +13,7 @@ struct PeerRequest: Codable {
         case refresh(RefreshRequest)
         case inventory
         case inventoryDigest
-        /// An operator wants another leader.
+        /// An operator has asked the leader to step down.
         ///
         /// The recipient never forwards this request, so it cannot loop.
         case stepDown(client: String)
@@ -37,7 +37,7 @@ struct PeerRequest: Codable {
         case inventoryDigest(Fingerprint)
         case stepDown(StepDownOutcome)
         case caughtUp(Bool)
-        /// The request's time is too far from the recipient's.
+        /// The request timestamp is too far from the recipient's clock.
         ///
         /// The sender should retry with `now`.
         case wrongTime(now: Instant)

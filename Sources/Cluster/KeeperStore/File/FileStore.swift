@@ -27,7 +27,7 @@ package actor FileStore: Store {
     private var saved: StateFile.Contents
     /// The next save, which has not started yet.
     ///
-    /// All changes that are made before it starts share it.
+    /// All changes made before the write starts are saved together.
     private var queuedSave: EventLoopPromise<SaveOutcome>?
     /// The task that writes the file, or nil while there is nothing to write.
     private var writer: Task<Void, Never>?
@@ -116,7 +116,7 @@ package actor FileStore: Store {
         await close()
     }
 
-    /// Finishes writing and unlocks the folder.
+    /// Finishes writing and unlocks the directory.
     ///
     /// You only need to call this if you never call `run()`.
     package func close() async {

@@ -7,7 +7,7 @@ import Synchronization
 
 /// The file behind `FileStore`: JSON lines, encrypted as a whole and replaced atomically.
 ///
-/// Its folder also holds the encryption `secret`, and a lock that keeps other processes out.
+/// Its directory also holds the encryption `secret`, and a lock that keeps other processes out.
 final class StateFile: Sendable {
     struct Contents {
         var records: [CredentialID: Record] = [:]

@@ -8,8 +8,8 @@ import Threads
 
 /// A node's local copy of the registry's entries: JSON lines, encrypted as a whole and replaced atomically.
 ///
-/// The file is created with the first entry, so a node that only uses its configuration file needs no folder. The
-/// caller must hold the folder's lock. See `StateFolder`.
+/// The file is created with the first entry, so a node that only uses its configuration file needs no directory. The
+/// caller must hold the directory's lock. See `StateFolder`.
 package final class RegistryFile: Sendable {
     /// The file exists, but cannot be read or decrypted.
     ///
@@ -44,8 +44,8 @@ package final class RegistryFile: Sendable {
     private let isWriting = Atomic(false)
 
     /// - Parameters:
-    ///   - folder: The node's state folder.
-    ///   - cluster: The cluster's name; nil for a single node.
+    ///   - folder: The node's state directory.
+    ///   - cluster: The cluster name; nil for a single node.
     ///   - keyring: Its secondary secret is `cluster.previous-secret`.
     package init(folder: String, cluster: String? = nil, keyring: Keyring) {
         self.folder = folder
@@ -101,7 +101,7 @@ package final class RegistryFile: Sendable {
 
     // MARK: Reading
 
-    /// The cluster's name is empty if a single node wrote the file.
+    /// The cluster name is empty if a single node wrote the file.
     private static func splitHeader(from bytes: Data) -> (cluster: String, encrypted: Data) {
         guard bytes.starts(with: headerPrefix.utf8), let end = bytes.firstIndex(of: newline) else { return ("", bytes) }
         let name = bytes[..<end].dropFirst(headerPrefix.utf8.count)
@@ -113,7 +113,7 @@ package final class RegistryFile: Sendable {
         guard !cluster.isEmpty else { return [] }
         // Do not try the current secret for another cluster, or its apps and clients could be imported by accident.
         guard writtenCluster.isEmpty else { return [keyring.secondary].compactMap(\.self) }
-        // The single-node secret is either still in the folder or now used as the cluster secret.
+        // The single-node secret is either still in the directory or now used as the cluster secret.
         return [FileStore.secret(in: folder).map { Keyring($0) }, keyring].compactMap(\.self)
     }
 
@@ -126,7 +126,7 @@ package final class RegistryFile: Sendable {
 
     // MARK: Writing
 
-    /// Creates the folder and runs `work`.
+    /// Creates the directory and runs `work`.
     ///
     /// If the disk hangs, one operation stays blocked and all later ones fail.
     private func onQueue(_ work: @escaping @Sendable () throws(StoreError) -> Void) async throws(StoreError) {

@@ -84,7 +84,7 @@ extension Drill {
     private static let pauseLeader = Drill(
         name: "pause-leader",
         summary: Localized(
-            en: "The leader freezes and resumes after another node has taken over.",
+            en: "The leader freezes, then resumes once another node has taken over.",
             zh: "冻结 leader，等其他节点接管后再唤醒。"
         ),
         maxTakeover: .milliseconds(3500)
@@ -113,7 +113,7 @@ extension Drill {
 
     private static let cutLeaderFromWeChat = Drill(
         name: "cut-leader-from-wechat",
-        summary: Localized(en: "Only the leader cannot reach WeChat.", zh: "只有 leader 连不上微信。"),
+        summary: Localized(en: "Only the leader is cut off from WeChat.", zh: "只有 leader 连不上微信。"),
         hasRelays: true
     ) { cluster, recorder in
         try await recorder.failLeader(Localized(en: "cut off from WeChat", zh: "到微信的网络被切断")) { leader in
@@ -224,7 +224,7 @@ extension Drill {
     private static let callbacks = Drill(
         name: "callbacks",
         summary: Localized(
-            en: "WeChat keeps pushing while the subscribers are down, the leader is killed and Redis fails over.",
+            en: "WeChat keeps pushing through a subscriber outage, a leader crash and a Redis failover.",
             zh: "微信持续推送，期间订阅方下线、leader 被杀、Redis 主从切换。"
         ),
         rotations: 1,

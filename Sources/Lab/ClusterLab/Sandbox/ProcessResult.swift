@@ -4,7 +4,7 @@ package struct ProcessResult: Sendable {
     ///
     /// `ChildProcess` alone supports neither input nor a separate error stream.
     ///
-    /// `$0` is the folder for those files, `$1` is the working directory, and the rest is the command.
+    /// `$0` is the directory for those files, `$1` is the working directory, and the rest is the command.
     private static let launcher = """
         exec <"$0/input" 2>"$0/errors"
         cd "$1" && shift && exec "$@"

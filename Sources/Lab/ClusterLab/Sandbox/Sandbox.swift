@@ -3,15 +3,15 @@ import Glibc
 import Synchronization
 import SystemPackage
 
-/// A temporary folder, ports and child processes that are all cleaned up at the end of a scope.
+/// A temporary directory, ports and child processes that are all cleaned up at the end of a scope.
 package final class Sandbox: Sendable {
-    /// The folder, which only this user can read.
+    /// The directory, which only this user can read.
     package let path: String
     private let children = Mutex<[ChildProcess]>([])
     private let cleanups = Mutex<[@Sendable () -> Void]>([])
     private let logCount = Atomic(0)
 
-    /// Runs `body`, then kills the processes that it started and removes the folder.
+    /// Runs `body`, then kills the processes that it started and removes the directory.
     package static func with<Value>(_ body: (Sandbox) async throws -> Value) async throws -> Value {
         let sandbox = try Sandbox()
         do {

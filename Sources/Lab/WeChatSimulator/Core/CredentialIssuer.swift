@@ -3,7 +3,7 @@ package import KeeperCore
 
 /// The state of a token or ticket at one moment.
 package struct IssuedCredentialState: Sendable {
-    /// The app's id, or the corporation for a WeCom jsapi ticket.
+    /// The app ID, or the corporation for a WeCom jsapi ticket.
     package let owner: String
     package let type: TokenType
     /// How much longer WeChat will accept the credential, or zero once it is invalid.
@@ -19,7 +19,7 @@ package struct IssuedCredentialState: Sendable {
 
 /// Issues tokens and tickets, and tracks their validity.
 ///
-/// Where WeChat guarantees nothing, it assumes the worst: a credential becomes invalid once there are two newer ones.
+/// Where WeChat makes no guarantee, we assume the worst: a credential becomes invalid once there are two newer ones.
 struct CredentialIssuer: Sendable {
     struct Issued {
         let value: String

@@ -21,8 +21,8 @@ struct DemoCommand: AsyncParsableCommand {
 
     @Option(
         help: """
-            HAProxy's port. The nodes use the next ports, WeChat uses port + 10, and Redis uses port + 20. Specify 0 \
-            to pick free ports.
+            HAProxy's port. The nodes use port + 1, port + 2 and so on. WeChat uses port + 10, and Redis uses \
+            port + 20. Specify 0 to pick free ports.
             """
     )
     var port = 2130

@@ -13,7 +13,7 @@ extension UInt8 {
     /// Whether the byte is ASCII, and neither a space nor a control character.
     @inlinable package var isVisible: Bool { self >= UInt8(ascii: "!") && self <= UInt8(ascii: "~") }
 
-    /// Whether the byte is a space or one of the ASCII control characters below it, such as a tab or a line end.
+    /// Whether the byte is a space or one of the ASCII control characters below it, such as a tab or a newline.
     @inlinable package var isSpaceOrControl: Bool { self <= UInt8(ascii: " ") }
 
     /// Whether the byte can appear anywhere in a URL without percent-encoding (RFC 3986, 2.3).
