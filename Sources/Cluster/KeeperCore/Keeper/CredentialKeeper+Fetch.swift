@@ -292,8 +292,8 @@ extension CredentialKeeper {
             // The routine check returned a different token. Another program must have replaced the old one, unless it
             // was about to expire anyway or our own cluster may have replaced it.
             let isEarly = old.expiresAt - context.now > context.schedule.overlap + Schedule.clockTolerance
-            let isUnexplained = !liveness.isInDoubt && new.outranks(old)
-            new.cause = isEarly && isUnexplained ? .diedEarly : .due
+            let isUnexpected = !liveness.isInDoubt && new.outranks(old)
+            new.cause = isEarly && isUnexpected ? .diedEarly : .due
         }
         return new
     }

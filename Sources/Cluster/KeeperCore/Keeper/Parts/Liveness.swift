@@ -5,12 +5,12 @@
 struct Liveness: Equatable {
     enum Death {
         /// The token died early although no node in this cluster replaced it, so another program probably did.
-        case unexplained
+        case unexpected
         /// There is no sign that another program replaced the token, or we only heard about it from a caller or the
         /// leader.
         case expected
 
-        var fetchCause: FetchCause { self == .unexplained ? .diedEarly : .invalid }
+        var fetchCause: FetchCause { self == .unexpected ? .diedEarly : .invalid }
     }
 
     /// Why the token is considered dead, or nil if it is not.
@@ -29,7 +29,7 @@ struct Liveness: Equatable {
     /// marks. While this is set, the token stays in doubt whatever the record says, and we mark the record again.
     private(set) var unstoredCallEnd: Instant?
 
-    /// The number of unexplained deaths that this node has seen since it started, as leader or follower.
+    /// The number of unexpected deaths that this node has seen since it started, as leader or follower.
     private(set) var earlyDeaths = 0
     private(set) var lastEarlyDeath: Instant?
 
@@ -83,7 +83,7 @@ struct Liveness: Equatable {
     }
 
     mutating func recordEarlyDeath(at moment: Instant) {
-        death = .unexplained
+        death = .unexpected
         countEarlyDeath(at: moment)
     }
 
@@ -100,7 +100,7 @@ struct Liveness: Equatable {
 
     mutating func tokenWasReplaced(by new: Credential) {
         // If our own probe found the token dead, we have already counted it. Other nodes only find out now.
-        if new.cause == .diedEarly, death != .unexplained {
+        if new.cause == .diedEarly, death != .unexpected {
             countEarlyDeath(at: new.fetchedAt)
         }
         death = nil
