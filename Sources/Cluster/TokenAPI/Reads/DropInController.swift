@@ -11,7 +11,7 @@ import Localization
 /// The gateway implements it.
 package protocol PassProvider: Sendable {
     /// The `expires_in` value that is returned with a pass.
-    var announcedSeconds: Int { get }
+    var advertisedLifetimeSeconds: Int { get }
 
     /// Returns a new pass for this app.
     func issue(for app: App, to holder: Directory.KeyHolder) -> String
@@ -164,7 +164,7 @@ struct DropInController: Sendable {
         var json = start
         if login.client.can(.call) {
             json.add("access_token", passes.issue(for: login.app, to: login.keyHolder))
-            json.add("expires_in", passes.announcedSeconds)
+            json.add("expires_in", passes.advertisedLifetimeSeconds)
             return JSONResponse(json)
         }
         let reading = try tokens.serve(login.app)

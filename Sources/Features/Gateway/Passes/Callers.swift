@@ -103,7 +103,7 @@ package struct Callers: Sendable {
 }
 
 extension Callers: PassProvider {
-    package var announcedSeconds: Int { PassIssuer.announcedSeconds }
+    package var advertisedLifetimeSeconds: Int { PassIssuer.advertisedLifetimeSeconds }
 
     package func issue(for app: App, to holder: Directory.KeyHolder) -> String {
         passes.issue(for: app, to: holder)

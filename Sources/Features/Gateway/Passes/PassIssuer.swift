@@ -12,9 +12,9 @@ package import Storage
 /// fetched the pass, so revoking a key invalidates its passes.
 package struct PassIssuer: Sendable {
     /// The `expires_in` value that we report, chosen to match WeChat's tokens.
-    package static let announcedSeconds = 7200
+    package static let advertisedLifetimeSeconds = 7200
     /// The real lifetime, which allows five more minutes for clock skew between nodes.
-    static let lifetimeSeconds = announcedSeconds + 300
+    static let lifetimeSeconds = advertisedLifetimeSeconds + 300
     /// Leaves out the cluster's name, so that passes stay valid when a single node becomes a cluster.
     static let purpose = "passes"
 
