@@ -97,7 +97,7 @@ enum FuzzTarget: String, CaseIterable {
     private func parseConfiguration(_ input: [UInt8]) -> Bool {
         let environment = ["S": "k3b9x7q2m5w8r4t6"]
         do {
-            _ = try Configuration(yaml: String(utf8: input), environment: environment, folder: "/nonexistent")
+            _ = try Configuration(yaml: String(utf8: input), environment: environment, directory: "/nonexistent")
             return true
         } catch {
             for problem in error.problems {

@@ -4,7 +4,7 @@ package import KeeperCore
 ///
 /// See `docs/keys.md` for the keys.
 ///
-/// The `Settings` folder has the plain values that other modules use. The `Sections` folder reads each of them from the
+/// The `Settings` directory has the plain values that other modules use. The `Sections` directory reads each of them from the
 /// file and the environment, using the helpers in `Reading`.
 package struct Configuration: Sendable {
     /// Nil for a single node without Redis.

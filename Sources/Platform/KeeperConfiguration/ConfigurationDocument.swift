@@ -3,12 +3,12 @@
 /// It keeps `${NAME}` and the order of the keys, but not the comments.
 package struct ConfigurationDocument {
     private var root: YAML
-    private let folder: String
+    private let directory: String
 
     /// Parses a file without validating its values.
     package init(file: String) throws(ConfigurationError) {
         root = try Reader(file: file, environment: [:]).parse().yaml ?? YAML(content: .null)
-        folder = Folder.parent(of: file)
+        directory = DirectoryPath.parent(of: file)
     }
 
     package var text: String { root.fileText }
@@ -27,7 +27,7 @@ package struct ConfigurationDocument {
 
     /// Returns the paths of all secret and certificate files, as written in the configuration.
     package func namedFiles(environment: [String: String]) -> Set<String> {
-        let reader = Reader(Array(text.utf8), file: "wxkeeper.yaml", folder: folder, environment: environment)
+        let reader = Reader(Array(text.utf8), file: "wxkeeper.yaml", directory: directory, environment: environment)
         // Reading continues after an error, such as a file that is not on this machine yet.
         _ = try? Configuration(reader)
         return reader.namedFiles

@@ -18,7 +18,7 @@ package enum ValueRules {
 
     /// Wraps the text as if it were in a file, so that each `${NAME}` in it is substituted.
     private static func value(_ text: String, environment: [String: String]) -> ConfigNode {
-        let reader = Reader([], file: nil, folder: ".", environment: environment)
+        let reader = Reader([], file: nil, directory: ".", environment: environment)
         return ConfigNode(reader: reader, source: "", yaml: YAML(content: .text(text)))
     }
 }

@@ -1,7 +1,7 @@
 /// User-facing text for `errmsg`, the console, an alarm, the history or the log.
 ///
 /// A message is only text, and never contains a secret. For control flow, use the underlying value, such as a
-/// `FetchFailure` or a `StoreError`. Each module keeps its own messages in a `Messages` folder.
+/// `FetchFailure` or a `StoreError`. Each module keeps its own messages in a `Messages` directory.
 package struct Message: Error, Localizable, Hashable, Codable, Sendable {
     /// Identifies the message in the log and in `/status`.
     ///

@@ -21,10 +21,10 @@ package enum CheckPhrase {
     package static let alarms = Localized(en: "alarms", zh: "告警")
     package static let alarmsOff = Localized(en: "off", zh: "未配置")
 
-    package static func noCluster(stateFolder: String) -> Localized {
+    package static func noCluster(stateDirectory: String) -> Localized {
         Localized(
-            en: "none; tokens are kept in \(verbatim: stateFolder)",
-            zh: "无，token 保存在 \(verbatim: stateFolder)"
+            en: "none; tokens are kept in \(verbatim: stateDirectory)",
+            zh: "无，token 保存在 \(verbatim: stateDirectory)"
         )
     }
 

@@ -100,18 +100,18 @@ package enum InitPhrase {
 
     // MARK: Next steps
 
-    package static func wrote(_ files: [String], to folder: String) -> Localized {
+    package static func wrote(_ files: [String], to directory: String) -> Localized {
         let names = files.joined(separator: ", ")
         return Localized(
-            en: "Wrote \(verbatim: names) to \(verbatim: folder). Check the setup and start the node:",
-            zh: "已在 \(verbatim: folder) 生成 \(verbatim: names)。检查并启动节点："
+            en: "Wrote \(verbatim: names) to \(verbatim: directory). Check the setup and start the node:",
+            zh: "已在 \(verbatim: directory) 生成 \(verbatim: names)。检查并启动节点："
         )
     }
 
-    package static func deleteCopy(_ folder: String) -> Localized {
+    package static func deleteCopy(_ directory: String) -> Localized {
         Localized(
-            en: "If \(verbatim: folder) is only a copy, delete it: it contains secrets.",
-            zh: "\(verbatim: folder) 里有密钥，如果只是临时副本，请删除。"
+            en: "If \(verbatim: directory) is only a copy, delete it: it contains secrets.",
+            zh: "\(verbatim: directory) 里有密钥，如果只是临时副本，请删除。"
         )
     }
 

@@ -30,19 +30,19 @@ struct ReloadCommand: AsyncParsableCommand {
 
     func run() async throws {
         let environment = ProcessEnvironment.variables
-        let stateFolder: String
+        let stateDirectory: String
         do {
-            stateFolder = try Configuration.stateFolder(file: config.file, environment: environment)
+            stateDirectory = try Configuration.stateDirectory(file: config.file, environment: environment)
         } catch {
             // The file is invalid, but the node should still raise an alarm. Try the default state directory.
-            let defaultFolder = try Configuration.stateFolder(file: nil, environment: environment)
-            guard let result = try? await requestReload(in: defaultFolder) else { throw error }
+            let defaultDirectory = try Configuration.stateDirectory(file: nil, environment: environment)
+            guard let result = try? await requestReload(in: defaultDirectory) else { throw error }
             return try report(result, otherwise: error)
         }
-        try report(await requestReload(in: stateFolder), otherwise: noNode(in: stateFolder))
+        try report(await requestReload(in: stateDirectory), otherwise: noNode(in: stateDirectory))
     }
 
-    private func requestReload(in stateFolder: String) async throws -> ReloadResult {
+    private func requestReload(in stateDirectory: String) async throws -> ReloadResult {
         let results = AsyncStream.makeStream(of: ReloadResult?.self)
         let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .channelOption(.allowRemoteHalfClosure, value: true)
@@ -50,14 +50,14 @@ struct ReloadCommand: AsyncParsableCommand {
                 ReloadSocket.receive(ReloadResult.self, on: channel) { results.continuation.yield($0) }
             }
 
-        let path = ReloadSocket.path(in: stateFolder)
+        let path = ReloadSocket.path(in: stateDirectory)
         let channel: any Channel
         do {
             channel = try await bootstrap.connect(unixDomainSocketPath: path).get()
         } catch let error as IOError where error.errnoCode == EACCES {
             throw CommandError(.failed, ReloadPhrase.permissionDenied(socket: path))
         } catch {
-            throw noNode(in: stateFolder)
+            throw noNode(in: stateDirectory)
         }
 
         let file = ReloadSocket.identity(ofFile: config.file)
@@ -93,7 +93,7 @@ struct ReloadCommand: AsyncParsableCommand {
         }
     }
 
-    private func noNode(in stateFolder: String) -> CommandError {
-        CommandError(.unreachable, ReloadPhrase.noNode(socket: ReloadSocket.path(in: stateFolder)))
+    private func noNode(in stateDirectory: String) -> CommandError {
+        CommandError(.unreachable, ReloadPhrase.noNode(socket: ReloadSocket.path(in: stateDirectory)))
     }
 }

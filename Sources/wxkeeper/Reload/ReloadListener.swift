@@ -20,7 +20,7 @@ struct ReloadListener: Service {
     /// Creates the socket, or returns nil if that is not possible.
     ///
     /// The caller must hold the state directory lock, because this replaces any socket left behind by a crashed node.
-    init?(stateFolder: String, configurationFile: String?, reloader: Reloader) async {
+    init?(stateDirectory: String, configurationFile: String?, reloader: Reloader) async {
         let (calls, continuation) = AsyncStream.makeStream(of: Call.self)
         let bootstrap = ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
@@ -30,7 +30,7 @@ struct ReloadListener: Service {
                 }
             }
 
-        let path = ReloadSocket.path(in: stateFolder)
+        let path = ReloadSocket.path(in: stateDirectory)
         let binding = bootstrap.bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
         guard let server = try? await binding.get() else { return nil }
         // There is no race here, because the umask set by `serve` already denies access to other users.

@@ -14,8 +14,8 @@ enum ReloadSocket {
         let language: Language
     }
 
-    static func path(in stateFolder: String) -> String {
-        stateFolder + "/reload.sock"
+    static func path(in stateDirectory: String) -> String {
+        stateDirectory + "/reload.sock"
     }
 
     /// Returns a canonical form of a configuration file's path.

@@ -135,9 +135,9 @@ struct RemoteOptions: ParsableArguments {
         }
 
         // Use the locally generated key only for loopback addresses, so that it never leaves this machine.
-        let defaultStateFolder = NodeSettings.defaultState(ProcessEnvironment.variables)
-        let stateFolder = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? defaultStateFolder
-        let defaultKey = DefaultKey(path.hasPrefix("/admin/") ? .admin : .programs, stateFolder: stateFolder)
+        let defaultStateDirectory = NodeSettings.defaultState(ProcessEnvironment.variables)
+        let stateDirectory = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? defaultStateDirectory
+        let defaultKey = DefaultKey(path.hasPrefix("/admin/") ? .admin : .programs, stateDirectory: stateDirectory)
         guard node.address.isLoopback, let key = try defaultKey.load() else {
             throw CommandError(.usage, RemotePhrase.noKey)
         }

@@ -15,8 +15,8 @@ struct DefaultClients {
     /// Determines which default keys the node needs, and generates any that are missing.
     init(for configuration: Configuration, hasFile: Bool) throws(CommandError) {
         self.hasFile = hasFile
-        let programsKey = DefaultKey(.programs, stateFolder: configuration.node.state)
-        let adminKey = DefaultKey(.admin, stateFolder: configuration.node.state)
+        let programsKey = DefaultKey(.programs, stateDirectory: configuration.node.state)
+        let adminKey = DefaultKey(.admin, stateDirectory: configuration.node.state)
         // Don't generate keys in a cluster, because they would differ between nodes. Existing keys are still used.
         let mayCreate = configuration.cluster == nil
 
@@ -57,7 +57,7 @@ struct DefaultClients {
     ///
     /// This performs blocking I/O.
     static func warnIfKeyIsUnused(in configuration: Configuration, logger: Logger) {
-        let key = DefaultKey(.programs, stateFolder: configuration.node.state)
+        let key = DefaultKey(.programs, stateDirectory: configuration.node.state)
         if isUnused(key, by: configuration.clients) {
             logger.log(.defaultKeyUnused(path: key.path))
         }

@@ -96,7 +96,7 @@ struct Keeper {
             logger: logger
         )
         reloadListener = await ReloadListener(
-            stateFolder: configuration.node.state,
+            stateDirectory: configuration.node.state,
             configurationFile: source.file,
             reloader: reloader
         )

@@ -29,10 +29,10 @@ struct Stores {
 
     /// Creates the stores without connecting to Redis.
     ///
-    /// - Throws: If another process has locked the state folder, or a single node cannot use it.
+    /// - Throws: If another process has locked the state directory, or a single node cannot use it.
     init(for configuration: Configuration, logger: Logger) throws(StoreError) {
         if let cluster = configuration.cluster {
-            try StateFolder.lockUntilExit(configuration.node.state)
+            try StateDirectory.lockUntilExit(configuration.node.state)
             self.init(for: configuration.node, in: cluster, logger: logger)
         } else {
             try self.init(standalone: configuration.node, logger: logger)
@@ -60,16 +60,16 @@ struct Stores {
     }
 
     private init(standalone node: NodeSettings, logger: Logger) throws(StoreError) {
-        let folder = node.state
-        let store = try FileStore(folder: folder, logger: logger)
+        let directory = node.state
+        let store = try FileStore(folder: directory, logger: logger)
         tokens = store
         redis = nil
-        traffic = SQLiteTrafficStore(folder: folder)
+        traffic = SQLiteTrafficStore(folder: directory)
         keyring = Keyring(store.secret)
         eventKeyring = keyring
         formerSecret = nil
 
         registryLog = nil
-        registryCopy = RegistryFile(folder: folder, keyring: keyring)
+        registryCopy = RegistryFile(folder: directory, keyring: keyring)
     }
 }

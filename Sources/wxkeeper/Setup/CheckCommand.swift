@@ -50,9 +50,9 @@ struct CheckCommand: AsyncParsableCommand {
         // loaded the files as its own user.
         guard let file = config.file, ProcessEnvironment.value(of: "CREDENTIALS_DIRECTORY") == nil else { return }
 
-        let folder = NodeFolder(path: URL(filePath: file).deletingLastPathComponent().path)
-        if folder.isForService {
-            Terminal.warn(CheckPhrase.runAsService(user: NodeFolder.serviceUser).translated)
+        let directory = NodeDirectory(path: URL(filePath: file).deletingLastPathComponent().path)
+        if directory.isForService {
+            Terminal.warn(CheckPhrase.runAsService(user: NodeDirectory.serviceUser).translated)
         }
     }
 
@@ -62,7 +62,7 @@ struct CheckCommand: AsyncParsableCommand {
             if let cluster = configuration.cluster {
                 "\(cluster.name), \(cluster.redis)"
             } else {
-                CheckPhrase.noCluster(stateFolder: node.state).translated
+                CheckPhrase.noCluster(stateDirectory: node.state).translated
             }
         let alarms = configuration.alarms?.format.rawValue ?? CheckPhrase.alarmsOff.translated
 

@@ -13,8 +13,8 @@ struct DefaultKey {
 
     let path: String
 
-    init(_ holder: Holder, stateFolder: String) {
-        path = "\(stateFolder)/\(holder.rawValue)"
+    init(_ holder: Holder, stateDirectory: String) {
+        path = "\(stateDirectory)/\(holder.rawValue)"
     }
 
     var exists: Bool { FileManager.default.fileExists(atPath: path) }

@@ -44,7 +44,7 @@ import Testing
         var keys: Set<String> = []
         for documentedKey in try documentedKeys() {
             let text = yaml(setting: documentedKey, to: "x")
-            let reader = Reader(Array(text.utf8), file: "f", folder: ".", environment: [:])
+            let reader = Reader(Array(text.utf8), file: "f", directory: ".", environment: [:])
             _ = try? Configuration(reader)
 
             keys.formUnion(reader.knownVariables)

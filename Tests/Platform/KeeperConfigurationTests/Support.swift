@@ -17,7 +17,7 @@ func read(
     in folder: String = "."
 ) throws(ConfigurationError) -> Configuration {
     let environment = oneApp.merging(variables) { _, given in given }
-    return try Configuration(yaml: yaml, environment: environment, folder: folder)
+    return try Configuration(yaml: yaml, environment: environment, directory: folder)
 }
 
 /// The errors that `read` finds, or an empty array for a valid configuration.

@@ -46,7 +46,7 @@ final class StateFile: Sendable {
 
     /// Takes the lock, then reads or creates the secret.
     init(folder: String) throws(StoreError) {
-        lockFile = try StateFolder.lock(folder)
+        lockFile = try StateDirectory.lock(folder)
         self.folder = folder
 
         if let existing = try Self.readSecret(in: folder) {

@@ -9,7 +9,7 @@ import Threads
 /// A node's local copy of the registry's entries: JSON lines, encrypted as a whole and replaced atomically.
 ///
 /// The file is created with the first entry, so a node that only uses its configuration file needs no directory. The
-/// caller must hold the directory's lock. See `StateFolder`.
+/// caller must hold the directory's lock. See `StateDirectory`.
 package final class RegistryFile: Sendable {
     /// The file exists, but cannot be read or decrypted.
     ///
@@ -135,7 +135,7 @@ package final class RegistryFile: Sendable {
 
         let (results, continuation) = AsyncStream<Result<Void, StoreError>>.makeStream()
         queue.async { [self] in
-            OpenFile.createFolder(folder)
+            OpenFile.createDirectory(folder)
             let result = Result(catching: work)
             isWriting.store(false, ordering: .sequentiallyConsistent)
             continuation.yield(result)

@@ -118,7 +118,7 @@ extension JSONValue {
 
 extension Reader {
     fileprivate static func forAPI() -> Reader {
-        let reader = Reader([], file: nil, folder: ".", environment: [:])
+        let reader = Reader([], file: nil, directory: ".", environment: [:])
         reader.isFromAPI = true
         return reader
     }

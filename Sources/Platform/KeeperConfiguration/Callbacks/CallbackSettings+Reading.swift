@@ -23,7 +23,7 @@ extension CallbackSettings {
         var aesKey: Secret?
         if isPlain {
             mode.warn(.plainCallbacks)
-            section.key("aes-key").forbid(without: "mode: safe | compatible")
+            section.key("aes-key").forbid(requiring: "mode: safe | compatible")
         } else {
             aesKey = Self.aesKey(section.key("aes-key").required(if: isOn))
         }

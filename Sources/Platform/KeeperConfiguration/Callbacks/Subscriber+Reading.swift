@@ -39,18 +39,18 @@ extension Subscriber {
         self.mode = mode
         types = section.key("types").list(mayBeEmpty: false).compactMap { $0.name() }
         replies = section.key("replies").choice(of: Replies.allCases) ?? .never
-        if replies != .never, section.key("client").isGiven {
-            section.key("replies").forbid(without: "url")
+        if replies != .never, section.key("client").hasValue {
+            section.key("replies").forbid(requiring: "url")
         }
     }
 
     private static func destination(in section: ConfigNode, of app: App) -> Destination {
         let client = section.key("client")
-        guard client.isGiven else {
+        guard client.hasValue else {
             return url(section.key("url").required).map(Destination.url) ?? .client("")
         }
 
-        if section.key("url").isGiven {
+        if section.key("url").hasValue {
             section.key("url").reject(found: .keyWithoutEffect, allowed: .exactlyOne(of: ["url", "client"]))
         }
         let id = client.name() ?? ""
@@ -80,7 +80,7 @@ extension Subscriber {
         inheriting callback: CallbackSettings
     ) -> Secret? {
         if mode == .plain {
-            section.key("aes-key").forbid(without: "mode: safe")
+            section.key("aes-key").forbid(requiring: "mode: safe")
             return nil
         }
         let needsOwnKey = mode == .safe && callback.aesKey == nil

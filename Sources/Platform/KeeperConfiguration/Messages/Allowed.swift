@@ -177,7 +177,7 @@ extension Allowed {
         zh: "可读文件的路径，相对路径从配置文件所在目录算起"
     )
 
-    package static let writableFolder = Allowed(
+    package static let writableDirectory = Allowed(
         en: "a directory that this user can write to or create",
         zh: "当前用户可以写入或创建的目录"
     )

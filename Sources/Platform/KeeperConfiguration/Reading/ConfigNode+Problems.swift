@@ -4,7 +4,7 @@ extension ConfigNode {
     /// `found` defaults to a description of the value.
     func reject(found: Found? = nil, allowed: Allowed) {
         let found = found ?? foundValue
-        guard !isGiven, let variableName else {
+        guard !hasValue, let variableName else {
             reject(.mismatch(found: found, allowed: allowed))
             return
         }
@@ -29,8 +29,8 @@ extension ConfigNode {
     /// Rejects this key if it has a value.
     ///
     /// The error explains that the key requires `setting`.
-    func forbid(without setting: String) {
-        guard isGiven else { return }
+    func forbid(requiring setting: String) {
+        guard hasValue else { return }
         reject(found: .keyWithoutEffect, allowed: .only(with: setting))
     }
 
@@ -39,7 +39,7 @@ extension ConfigNode {
     /// A value from the API is rejected and treated as omitted.
     var onlyInFile: ConfigNode {
         guard reader.isFromAPI else { return self }
-        if isGiven {
+        if hasValue {
             reject(found: .fileOnlyKey, allowed: .onlyInFile)
         }
         var omitted = self

@@ -7,7 +7,7 @@ extension ConfigNode {
 
     /// Substitutes each `${NAME}` and converts the text, rejecting it if `convert` returns nil.
     func read<Result>(_ allowed: @autoclosure () -> Allowed, _ convert: (String) -> Result?) -> Result? {
-        guard isGiven || isRequired else { return nil }
+        guard hasValue || isRequired else { return nil }
 
         if let written {
             guard let text = text(of: written) else { return nil }

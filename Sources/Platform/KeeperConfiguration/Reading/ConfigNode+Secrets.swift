@@ -14,7 +14,7 @@ extension ConfigNode {
     ///
     /// Pass a lower `minLength` for passwords that are chosen by another system.
     func secret(minLength: Int = minSecretLength) -> Secret? {
-        guard isGiven || isRequired else { return nil }
+        guard hasValue || isRequired else { return nil }
         guard let text = secretText() else { return nil }
 
         let allowedLength = minLength...Self.maxSecretLength
@@ -90,7 +90,7 @@ extension ConfigNode {
 
     /// Returns which of `keys` this mapping has, and records an error unless there is exactly one.
     private func onlyKey(of keys: [String]) -> String? {
-        let givenKeys = isMapping ? keys.filter { key($0).isGiven } : []
+        let givenKeys = isMapping ? keys.filter { key($0).hasValue } : []
         if givenKeys.count == 1 { return givenKeys[0] }
 
         if written != nil {

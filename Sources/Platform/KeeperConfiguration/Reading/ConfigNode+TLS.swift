@@ -31,7 +31,7 @@ extension ConfigNode {
     /// Reads a client's `ca`, `certificate` and `key` in this section, all of which are optional.
     func clientTLS() -> TLSClientSettings {
         var settings = TLSClientSettings()
-        if key("certificate").isGiven || key("key").isGiven {
+        if key("certificate").hasValue || key("key").hasValue {
             settings.identity = identity()
         }
         settings.authorities = key("ca").certificateFile()?.certificates

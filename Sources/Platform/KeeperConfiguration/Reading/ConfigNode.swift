@@ -10,11 +10,11 @@ import Basics
 /// reported as unknown whenever that branch is skipped. If a key does not apply, read it anyway and call `forbid`,
 /// which tells the operator what setting it depends on.
 ///
-/// | The key is    | `isPresent` | `isGiven` | An error with              |
-/// |---------------|-------------|-----------|----------------------------|
-/// | omitted       | no          | no        | `required`                 |
-/// | blank: `key:` | yes         | no        | `required` and `notBlank`  |
-/// | `key: value`  | yes         | yes       | `forbid`                   |
+/// | The key is    | `isPresent` | `hasValue` | An error with              |
+/// |---------------|-------------|------------|----------------------------|
+/// | omitted       | no          | no         | `required`                 |
+/// | blank: `key:` | yes         | no         | `required` and `notBlank`  |
+/// | `key: value`  | yes         | yes        | `forbid`                   |
 struct ConfigNode {
     let reader: Reader
     /// The path of the file or the name of the variable that the value comes from.
@@ -35,7 +35,7 @@ struct ConfigNode {
     /// Whether the key appears, even with nothing after its colon.
     var isPresent: Bool { yaml != nil }
     /// Whether the key appears and has a value.
-    var isGiven: Bool { yaml?.isNull == false }
+    var hasValue: Bool { yaml?.isNull == false }
     var isList: Bool { yaml?.items != nil }
     var isMapping: Bool { yaml?.entries != nil }
     /// Whether the value comes from the overriding environment variable.
@@ -66,7 +66,7 @@ struct ConfigNode {
         if !reader.knownKeys[pattern, default: []].contains(key) {
             reader.knownKeys[pattern, default: []].append(key)
         }
-        if isGiven && !isMapping {
+        if hasValue && !isMapping {
             reject(allowed: .mapping)
         }
 
@@ -80,7 +80,7 @@ struct ConfigNode {
         guard let name else { return value }
 
         let variable = value.variable(name)
-        if variable.isGiven { return variable }
+        if variable.hasValue { return variable }
 
         value.variableName = name
         return value
@@ -127,7 +127,7 @@ struct ConfigNode {
             return items.enumerated().map { index, yaml in item(at: index, yaml) }
         }
 
-        let isError = mayBeEmpty ? isGiven : isPresent
+        let isError = mayBeEmpty ? hasValue : isPresent
         if isError {
             reject(allowed: .list(count: allowedCount))
         }

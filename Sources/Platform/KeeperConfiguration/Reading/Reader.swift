@@ -20,8 +20,8 @@ final class Reader {
     let file: String?
     let environment: [String: String]
     private let bytes: [UInt8]
-    /// The base folder for relative paths.
-    private let folder: String
+    /// The base directory for relative paths.
+    private let directory: String
 
     /// Whether the values came from the API, in which case they must not refer to a file or a variable.
     var isFromAPI = false
@@ -43,23 +43,23 @@ final class Reader {
     /// The key path at which each unique value was last seen.
     var uniqueValues: [UniqueValue: String] = [:]
 
-    init(_ bytes: [UInt8], file: String?, folder: String, environment: [String: String]) {
+    init(_ bytes: [UInt8], file: String?, directory: String, environment: [String: String]) {
         self.bytes = bytes
         self.file = file
-        self.folder = folder
+        self.directory = directory
         self.environment = environment
     }
 
     /// Loads the file at `path`, if there is one.
     convenience init(file path: String?, environment: [String: String]) throws(ConfigurationError) {
         guard let path else {
-            self.init([], file: nil, folder: ".", environment: environment)
+            self.init([], file: nil, directory: ".", environment: environment)
             return
         }
 
         let file = try Self.load(path)
-        let folder = Folder.parent(of: path)
-        self.init(file.bytes, file: path, folder: folder, environment: environment)
+        let directory = DirectoryPath.parent(of: path)
+        self.init(file.bytes, file: path, directory: directory, environment: environment)
         needsPublicFileWarning = file.isPublic
     }
 
@@ -117,9 +117,9 @@ final class Reader {
 
     // MARK: Files
 
-    /// Resolves a path relative to the configuration file's folder, or returns nil if it is not a valid path.
+    /// Resolves a path relative to the configuration file's directory, or returns nil if it is not a valid path.
     func resolve(_ path: String) -> String? {
         if path.isEmpty || path.utf8.contains(0) { return nil }
-        return path.hasPrefix("/") ? path : "\(folder)/\(path)"
+        return path.hasPrefix("/") ? path : "\(directory)/\(path)"
     }
 }

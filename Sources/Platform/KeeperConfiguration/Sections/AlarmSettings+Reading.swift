@@ -3,22 +3,22 @@ import Localization
 
 extension AlarmSettings {
     /// The link must leave room for the alarm in a 2,000-byte message.
-    private static let maxPageBytes = 300
+    private static let maxPageURLBytes = 300
 
     /// Reads `alarms`, or returns nil if the section is omitted or blank or its webhook is invalid.
     init?(_ section: ConfigNode) {
-        guard section.isGiven else { return nil }
+        guard section.hasValue else { return nil }
 
         let webhook = Self.webhook(section.key("webhook").required)
         format = section.key("format").choice(of: Format.allCases) ?? .json
         let defaultLanguage: Language = format == .json ? .english : .chinese
         language = section.key("language").choice(of: Language.allCases) ?? defaultLanguage
         secret = section.key("secret").secret(minLength: 1)
-        page = section.key("page").baseURL(.pageURL) { $0.text.utf8.count <= Self.maxPageBytes }
+        page = section.key("page").baseURL(.pageURL) { $0.text.utf8.count <= Self.maxPageURLBytes }
 
         let isSigned = format == .dingtalk || format == .feishu
         if !isSigned {
-            section.key("secret").forbid(without: "format: dingtalk | feishu")
+            section.key("secret").forbid(requiring: "format: dingtalk | feishu")
         }
 
         guard let webhook else { return nil }

@@ -21,8 +21,8 @@ extension App {
 
         let variables = ["WXKEEPER_APPID", "WXKEEPER_APPSECRET", "WXKEEPER_API"].map(list.variable)
         // If there is no other source of apps, add one anyway, so that the errors name the missing variables.
-        let hasOtherSource = list.reader.file != nil || list.variable("WXKEEPER_ADMIN_KEY").isGiven
-        let usesVariables = variables.contains(where: \.isGiven) || !hasOtherSource
+        let hasOtherSource = list.reader.file != nil || list.variable("WXKEEPER_ADMIN_KEY").hasValue
+        let usesVariables = variables.contains(where: \.hasValue) || !hasOtherSource
         if usesVariables && overriddenIndex == nil {
             overriddenIndex = sections.count
             sections.append(list.item(at: sections.count, nil))
@@ -34,7 +34,7 @@ extension App {
     }
 
     private static func index(overriddenBy appid: ConfigNode, in sections: [ConfigNode]) -> Int? {
-        guard appid.isGiven else {
+        guard appid.hasValue else {
             return sections.count == 1 ? 0 : nil
         }
         return sections.firstIndex { $0.key("appid").name(punctuation: appidPunctuation) == appid.written }
@@ -57,10 +57,10 @@ extension App {
         if isWeCom {
             tokenType = .wecom
             corporation = section.key("corpid").required.name(punctuation: Self.appidPunctuation)
-            api.forbid(without: "kind: official-account | mini-program")
+            api.forbid(requiring: "kind: official-account | mini-program")
         } else {
             tokenType = api.choice(of: API.allCases) == .classic ? .classic : .stable
-            section.key("corpid").forbid(without: "kind: wecom")
+            section.key("corpid").forbid(requiring: "kind: wecom")
             if id.rawValue.looksLikeCorpID {
                 appid.warn(.appidLooksLikeCorpID)
             }

@@ -12,7 +12,7 @@ extension Client {
     static func all(in list: ConfigNode, knownApps: Set<AppID>) -> [Client] {
         let defaultKey = list.variable("WXKEEPER_CLIENT_KEY")
         let adminKey = list.variable("WXKEEPER_ADMIN_KEY")
-        let variables = [defaultID: defaultKey, adminID: adminKey].filter(\.value.isGiven)
+        let variables = [defaultID: defaultKey, adminID: adminKey].filter(\.value.hasValue)
         var clients = list.list(maxCount: maxCount).map {
             Client($0, keyVariables: variables, isKnown: knownApps.contains)
         }
@@ -49,7 +49,7 @@ extension Client {
         apps = Self.apps(section.key("apps").required(if: !isAdmin), isKnown: isKnown)
         calls = section.key("calls").list(mayBeEmpty: false).compactMap(Self.pathPrefix)
         if !permissions.contains(.call) {
-            section.key("calls").forbid(without: "can: [call]")
+            section.key("calls").forbid(requiring: "can: [call]")
         }
 
         networks = section.key("from").networks(mayBeEmpty: false)
@@ -64,12 +64,12 @@ extension Client {
         let single = section.key("key").onlyInFile
         let list = section.key("keys").onlyInFile
         if section.reader.isFromAPI { return [] }
-        if single.isGiven && list.isGiven {
+        if single.hasValue && list.hasValue {
             list.reject(found: .bothKeyAndKeys, allowed: .keyOrKeys)
         }
 
         if let variable { return [variable] }
-        return list.isGiven ? list.list(maxCount: 2, mayBeEmpty: false) : [single]
+        return list.hasValue ? list.list(maxCount: 2, mayBeEmpty: false) : [single]
     }
 
     private static func key(_ value: ConfigNode) -> Key? {

@@ -10,7 +10,7 @@ extension ClusterSettings {
 
         // An empty `cluster:` is an error. If the nodes fell back to running standalone, they would overwrite each
         // other's tokens.
-        guard section.isPresent || url.isGiven || secret.isGiven else { return nil }
+        guard section.isPresent || url.hasValue || secret.hasValue else { return nil }
 
         name = section.key("name").name() ?? Self.defaultName
 
@@ -31,13 +31,13 @@ extension ClusterSettings {
     {
         // Read everything before checking the URL, so that one pass reports all errors.
         let sentinelUser = sentinel.key("user").name()
-        let sentinelPassword = sentinel.key("password").required(if: sentinel.isGiven).secret(minLength: 1)
+        let sentinelPassword = sentinel.key("password").required(if: sentinel.hasValue).secret(minLength: 1)
         let url = redisURL(urlValue)
         let certificates = tlsSection.clientTLS()
         guard let url else { return nil }
 
         if !url.isTLS {
-            tlsSection.forbid(without: "rediss://")
+            tlsSection.forbid(requiring: "rediss://")
         }
         let tls = url.isTLS ? certificates : nil
         let server = RedisEndpoint(
@@ -50,7 +50,7 @@ extension ClusterSettings {
         )
 
         guard let master = url.master else {
-            sentinel.forbid(without: "redis+sentinel://")
+            sentinel.forbid(requiring: "redis+sentinel://")
             return .address(server)
         }
         let sentinels = url.hosts.map {

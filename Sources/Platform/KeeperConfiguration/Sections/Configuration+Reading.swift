@@ -18,9 +18,10 @@ extension Configuration {
         try self.init(Reader(file: file, environment: environment))
     }
 
-    /// Reads YAML text, resolving relative paths against `folder`.
-    package init(yaml: String, environment: [String: String] = [:], folder: String = ".") throws(ConfigurationError) {
-        try self.init(Reader(Array(yaml.utf8), file: "wxkeeper.yaml", folder: folder, environment: environment))
+    /// Reads YAML text, resolving relative paths against `directory`.
+    package init(yaml: String, environment: [String: String] = [:], directory: String = ".") throws(ConfigurationError)
+    {
+        try self.init(Reader(Array(yaml.utf8), file: "wxkeeper.yaml", directory: directory, environment: environment))
     }
 
     init(_ reader: Reader) throws(ConfigurationError) {
@@ -32,7 +33,7 @@ extension Configuration {
         apps = App.all(in: root.key("apps"), hasRedis: cluster != nil)
         clients = Client.all(in: root.key("clients"), knownApps: Set(apps.map(\.id)))
         let hasAdmin = clients.contains { $0.can(.admin) }
-        if apps.isEmpty, !root.key("apps").isGiven, !hasAdmin {
+        if apps.isEmpty, !root.key("apps").hasValue, !hasAdmin {
             root.key("apps").reject(allowed: .listOfApps)
         }
         alarms = AlarmSettings(root.key("alarms"))
@@ -66,10 +67,13 @@ extension Configuration {
     /// Reads only `node.state`.
     ///
     /// Other sections may be invalid, and no secret files are opened.
-    package static func stateFolder(file: String?, environment: [String: String]) throws(ConfigurationError) -> String {
+    package static func stateDirectory(
+        file: String?,
+        environment: [String: String]
+    ) throws(ConfigurationError) -> String {
         let reader = try Reader(file: file, environment: environment)
-        let folder = NodeSettings.state(in: try reader.parse(only: ["node"]).key("node"), isEssential: false)
+        let directory = NodeSettings.state(in: try reader.parse(only: ["node"]).key("node"), isEssential: false)
         try reader.finish()
-        return folder
+        return directory
     }
 }

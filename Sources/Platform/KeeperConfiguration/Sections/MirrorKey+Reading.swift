@@ -64,7 +64,7 @@ extension MirrorKey {
                 mirror.requireUnique(key.name, among: .mirrorKeys)
             }
             if !hasRedis {
-                mirror.forbid(without: "cluster.redis")
+                mirror.forbid(requiring: "cluster.redis")
             }
             allKeys += keys
         }
@@ -75,7 +75,7 @@ extension MirrorKey {
     private static func keys(in mirror: ConfigNode, of app: AppID, isWeCom: Bool) -> [MirrorKey] {
         if mirror.isMapping {
             // Custom keys are allowed only in the file. Otherwise an admin could overwrite any key in a shared Redis.
-            guard mirror.onlyInFile.isGiven else { return [] }
+            guard mirror.onlyInFile.hasValue else { return [] }
             let token = key(mirror.key("key").required, holding: .token)
             let expiry = key(mirror.key("expires-key"), holding: .end(marginSeconds: 0))
             return [token, expiry].compactMap(\.self)

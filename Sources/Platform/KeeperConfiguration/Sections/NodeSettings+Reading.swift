@@ -26,12 +26,12 @@ extension NodeSettings {
         peersCA = authorities?.path
         trustedProxies = section.key("trusted-proxies").networks()
         let networks = section.key("subscriber-networks")
-        subscriberNetworks = networks.isGiven ? networks.networks() : Network.allPrivate
+        subscriberNetworks = networks.hasValue ? networks.networks() : Network.allPrivate
         inboxSize = section.key("inbox-size").size(megabytes: 1...65_536) ?? Self.defaultInboxSize
         state = Self.state(in: section, isEssential: cluster == nil)
 
-        if !section.key("public").isGiven {
-            section.key("public-tls").forbid(without: "node.public")
+        if !section.key("public").hasValue {
+            section.key("public-tls").forbid(requiring: "node.public")
         }
         if publicAddress?.port == listen.port {
             section.key("public").reject(found: .duplicate(of: "node.listen"), allowed: .separatePort)
@@ -51,7 +51,7 @@ extension NodeSettings {
     }
 
     private static func advertise(in section: ConfigNode, listen: HostPort, cluster: ClusterSettings?) -> HTTPURL {
-        let isTLS = section.key("tls").isGiven
+        let isTLS = section.key("tls").hasValue
         let scheme = isTLS ? "https" : "http"
 
         // An address such as 0.0.0.0 does not tell the other nodes where to find this one.
@@ -75,16 +75,16 @@ extension NodeSettings {
 
     /// Reads `node.state`.
     ///
-    /// The folder must be writable only if `isEssential` is true. A cluster node can serve tokens without it.
+    /// The directory must be writable only if `isEssential` is true. A cluster node can serve tokens without it.
     static func state(in section: ConfigNode, isEssential: Bool) -> String {
         let value = section.key("state", or: "WXKEEPER_STATE")
-        guard let folder = value.read(.writableFolder, value.reader.resolve) else {
+        guard let directory = value.read(.writableDirectory, value.reader.resolve) else {
             return defaultState(value.reader.environment)
         }
-        if isEssential, !Folder.isWritable(folder) {
-            value.reject(allowed: .writableFolder)
+        if isEssential, !DirectoryPath.isWritable(directory) {
+            value.reject(allowed: .writableDirectory)
         }
-        return folder
+        return directory
     }
 }
 

@@ -28,19 +28,19 @@ package struct NodeSettings: Sendable, Equatable {
     package var subscriberNetworks: [Network]
     /// The size limit for queued events and deduplication records, in bytes.
     package var inboxSize: Int
-    /// The folder for the node's copy of the registry, and for a single node's tokens.
+    /// The directory for the node's copy of the registry, and for a single node's tokens.
     ///
     /// It may not exist yet, and must not be shared between nodes.
     package var state: String
 
-    /// Returns the default `state` folder: systemd's `StateDirectory=`, or else a folder in the XDG state home.
+    /// Returns the default `state` directory: systemd's `StateDirectory=`, or else a directory in the XDG state home.
     package static func defaultState(_ environment: [String: String]) -> String {
         // The XDG specification says to ignore a relative path.
         let absolutePaths = environment.filter { $0.value.hasPrefix("/") }
 
-        if let folders = absolutePaths["STATE_DIRECTORY"] {
-            // systemd separates several folders with colons.
-            return String(folders.prefix { $0 != ":" })
+        if let directories = absolutePaths["STATE_DIRECTORY"] {
+            // systemd separates several directories with colons.
+            return String(directories.prefix { $0 != ":" })
         }
         if let stateHome = absolutePaths["XDG_STATE_HOME"] {
             return "\(stateHome)/wxkeeper"

@@ -8,7 +8,7 @@ import NIOPosix
 import Synchronization
 import Threads
 
-/// An SQLite file in a node's state folder.
+/// An SQLite file in a node's state directory.
 ///
 /// Database failures must never affect the node's tokens. The file is opened on demand, and reopened after any error. A
 /// corrupt file is renamed and replaced with an empty one. Additions are rejected while the disk is nearly full, and
@@ -54,7 +54,7 @@ package final class NodeDatabase: Sendable {
         let inode: ino_t
     }
 
-    private let folder: String
+    private let directory: String
     private let path: String
     private let migrations: [String]
     private let minFreeBytes: Int
@@ -70,16 +70,16 @@ package final class NodeDatabase: Sendable {
     ///     also restored before the next write.
     package init(
         name: String,
-        in folder: String,
+        in directory: String,
         migrations: [String],
         minFreeBytes: Int = minFreeBytes,
         salvage: Salvage? = nil
     ) {
-        self.folder = folder
+        self.directory = directory
         self.migrations = migrations
         self.minFreeBytes = minFreeBytes
         self.salvage = salvage
-        path = "\(folder)/\(name)"
+        path = "\(directory)/\(name)"
     }
 
     /// When a corrupt or foreign file was last set aside, by this process or an earlier one.
@@ -197,7 +197,7 @@ package final class NodeDatabase: Sendable {
     private func requireFreeSpace() throws(StoreError) {
         var disk = statvfs()
         // SAFETY: `statvfs` reads the path and fills the struct, and keeps no pointer to either.
-        guard unsafe statvfs(folder, &disk) == 0 else { throw .file(folder) }
+        guard unsafe statvfs(directory, &disk) == 0 else { throw .file(directory) }
         // Use `Double`, because a file system may report any values and an integer overflow would trap.
         let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
         guard freeBytes >= Double(minFreeBytes) else { throw .file(path, code: ENOSPC) }

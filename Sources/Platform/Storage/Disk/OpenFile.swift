@@ -19,10 +19,10 @@ package struct OpenFile: ~Copyable {
         close(descriptor)
     }
 
-    /// Creates a folder that only the current user can access.
+    /// Creates a directory that only the current user can access.
     ///
-    /// Errors are ignored, because opening a file in the folder reports them.
-    package static func createFolder(_ path: String) {
+    /// Errors are ignored, because opening a file in the directory reports them.
+    package static func createDirectory(_ path: String) {
         try? FileManager.default.createDirectory(
             atPath: path,
             withIntermediateDirectories: true,
@@ -31,11 +31,11 @@ package struct OpenFile: ~Copyable {
     }
 
     /// Opens or creates a file and locks it, failing immediately if another process holds the lock.
-    static func lock(_ name: String, in folder: String) throws(StoreError) -> OpenFile {
-        let file = try OpenFile("\(folder)/\(name)", flags: O_RDWR | O_CREAT)
+    static func lock(_ name: String, in directory: String) throws(StoreError) -> OpenFile {
+        let file = try OpenFile("\(directory)/\(name)", flags: O_RDWR | O_CREAT)
         guard flock(file.descriptor, LOCK_EX | LOCK_NB) == 0 else {
             let isHeldElsewhere = errno == EWOULDBLOCK
-            throw isHeldElsewhere ? .rejected(.file(.locked, path: folder)) : .file(folder)
+            throw isHeldElsewhere ? .rejected(.file(.locked, path: directory)) : .file(directory)
         }
         return file
     }
@@ -50,8 +50,8 @@ package struct OpenFile: ~Copyable {
     }
 
     /// Replaces a file atomically through a temporary file, so that a crash leaves either the old or the new contents.
-    package static func replace(_ name: String, in folder: String, with bytes: Data) throws(StoreError) {
-        let path = "\(folder)/\(name)"
+    package static func replace(_ name: String, in directory: String, with bytes: Data) throws(StoreError) {
+        let path = "\(directory)/\(name)"
         let temporaryPath = path + ".new"
 
         // Remove any temporary file left by a crash, and do not leave one behind if this fails.
@@ -65,8 +65,8 @@ package struct OpenFile: ~Copyable {
         // SAFETY: C reads the paths only during the call.
         guard unsafe rename(temporaryPath, path) == 0 else { throw .file(path) }
 
-        // The rename survives a power failure only after the folder is synced. Some file systems do not support that.
-        _ = try? OpenFile(folder, flags: O_RDONLY).sync()
+        // The rename survives a power failure only after the directory is synced. Some file systems do not support that.
+        _ = try? OpenFile(directory, flags: O_RDONLY).sync()
     }
 
     /// Returns false on failure, with the reason in `errno`.

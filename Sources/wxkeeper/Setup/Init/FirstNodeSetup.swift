@@ -6,7 +6,7 @@ struct FirstNodeSetup {
     let interview: Interview
     /// The cluster name to use if the user provides a Redis URL.
     let cluster: String
-    let target: NodeFolder
+    let target: NodeDirectory
 
     /// Prompts the user and returns the file contents, keyed by file name.
     func makeFiles() throws -> [String: String] {
@@ -22,8 +22,8 @@ struct FirstNodeSetup {
         let adminKey = Secret.random()
         var files = [
             "appsecret": appSecret,
-            NodeFolder.appKeyName: appKey.reveal(),
-            NodeFolder.adminKeyName: adminKey.reveal(),
+            NodeDirectory.appKeyName: appKey.reveal(),
+            NodeDirectory.adminKeyName: adminKey.reveal(),
         ]
 
         var sections: [[String]] = []
@@ -31,12 +31,12 @@ struct FirstNodeSetup {
             files["cluster-secret"] = Secret.random().reveal()
             sections.append(clusterSection(redisURL: redisURL))
         }
-        sections.append(["node:", "  id: \(nodeName)", "  listen: \"\(listen)\"", "  state: \(target.stateFolder)"])
+        sections.append(["node:", "  id: \(nodeName)", "  listen: \"\(listen)\"", "  state: \(target.stateDirectory)"])
         sections.append(appsSection(appid: appid, kind: kind, name: appName))
         sections.append(clientsSection(appKey: appKey, adminKey: adminKey))
 
         let paragraphs = sections.map { $0.joined(separator: "\n") }
-        files[NodeFolder.configurationName] = paragraphs.joined(separator: "\n\n")
+        files[NodeDirectory.configurationName] = paragraphs.joined(separator: "\n\n")
         return files
     }
 

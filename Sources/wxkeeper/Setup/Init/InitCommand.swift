@@ -22,7 +22,7 @@ struct InitCommand: AsyncParsableCommand {
         help: ArgumentHelp(en: "The directory to write to.", zh: "输出目录。", valueName: "directory"),
         completion: .directory
     )
-    var folder = "wxkeeper"
+    var directory = "wxkeeper"
 
     @OptionGroup var options: InitOptions
 
@@ -46,7 +46,7 @@ struct InitCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        var target = NodeFolder(path: folder)
+        var target = NodeDirectory(path: directory)
         guard !FileManager.default.fileExists(atPath: target.configurationFile) else {
             throw CommandError(.usage, InitPhrase.fileExists(target.configurationFile))
         }
@@ -55,13 +55,14 @@ struct InitCommand: AsyncParsableCommand {
         let cluster = options.cluster ?? InitOptions.defaultCluster
         let files =
             if let join {
-                try JoiningNodeSetup(source: NodeFolder(path: join), target: target, interview: interview).makeFiles()
+                try JoiningNodeSetup(source: NodeDirectory(path: join), target: target, interview: interview)
+                    .makeFiles()
             } else {
                 try FirstNodeSetup(interview: interview, cluster: cluster, target: target).makeFiles()
             }
 
         do {
-            try target.write(files, hiddenFromService: join == nil ? NodeFolder.clientKeyNames : [])
+            try target.write(files, hiddenFromService: join == nil ? NodeDirectory.clientKeyNames : [])
             let configuration = try await check(target)
             try Terminal.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
         } catch {
@@ -72,7 +73,7 @@ struct InitCommand: AsyncParsableCommand {
     }
 
     /// Loads the new configuration and checks that the cluster name is not already taken.
-    private func check(_ target: NodeFolder) async throws -> Configuration {
+    private func check(_ target: NodeDirectory) async throws -> Configuration {
         let configuration = try Configuration(file: target.configurationFile, environment: ProcessEnvironment.variables)
         for warning in configuration.warnings {
             Terminal.warn(warning.text(in: .user))
@@ -102,31 +103,32 @@ struct InitCommand: AsyncParsableCommand {
         }
     }
 
-    private func nextSteps(for configuration: Configuration, in target: NodeFolder, files: [String]) -> String {
-        let quotedFolder = folder.shellQuoted
+    private func nextSteps(for configuration: Configuration, in target: NodeDirectory, files: [String]) -> String {
+        let quotedDirectory = directory.shellQuoted
         let quotedFile = target.configurationFile.shellQuoted
         let url = configuration.node.localURL.text.shellQuoted
         let isForService = target.isForService
         let program = isForService ? "sudo wxkeeper" : "wxkeeper"
-        let check = isForService ? "sudo -u \(NodeFolder.serviceUser) wxkeeper check" : "wxkeeper check"
+        let check = isForService ? "sudo -u \(NodeDirectory.serviceUser) wxkeeper check" : "wxkeeper check"
         let start = isForService ? "sudo systemctl enable --now wxkeeper" : "wxkeeper serve --config \(quotedFile)"
 
         var paragraphs = [
-            InitPhrase.wrote(files, to: folder).translated,
+            InitPhrase.wrote(files, to: directory).translated,
             indented("\(check) --live --config \(quotedFile)", start),
         ]
 
         if let join {
             paragraphs.append(InitPhrase.deleteCopy(join).translated)
         } else {
-            let readToken = "\(program) token --url \(url) --key-file \(quotedFolder)/\(NodeFolder.appKeyName)"
-            let showStatus = "\(program) status --url \(url) --key-file \(quotedFolder)/\(NodeFolder.adminKeyName)"
+            let readToken = "\(program) token --url \(url) --key-file \(quotedDirectory)/\(NodeDirectory.appKeyName)"
+            let showStatus =
+                "\(program) status --url \(url) --key-file \(quotedDirectory)/\(NodeDirectory.adminKeyName)"
             paragraphs.append(InitPhrase.keyUsageHint.translated)
             paragraphs.append(indented(readToken, showStatus))
 
             if configuration.cluster != nil {
                 paragraphs.append(InitPhrase.howToAddNode.translated)
-                paragraphs.append(indented("\(program) init \(quotedFolder) --join first"))
+                paragraphs.append(indented("\(program) init \(quotedDirectory) --join first"))
             }
         }
         return paragraphs.joined(separator: "\n\n")

@@ -8,8 +8,8 @@ import KeeperConfiguration
 struct JoiningNodeSetup {
     private static let maxFileBytes = 1 << 24
 
-    let source: NodeFolder
-    let target: NodeFolder
+    let source: NodeDirectory
+    let target: NodeDirectory
     let interview: Interview
 
     /// Prompts the user and returns the file contents, keyed by relative path.
@@ -22,7 +22,7 @@ struct JoiningNodeSetup {
         var document = try ConfigurationDocument(file: source.configurationFile)
         try replaceIdentity(in: &document)
 
-        var files = [NodeFolder.configurationName: document.text]
+        var files = [NodeDirectory.configurationName: document.text]
         // The operator must copy any files outside the directory. Missing ones are reported when the new configuration
         // is loaded.
         for name in document.namedFiles(environment: environment).compactMap(target.relativePath) {
@@ -45,7 +45,7 @@ struct JoiningNodeSetup {
         document[node: "id"] = try interview.askNodeName(taken: document[node: "id"])
         document[node: "listen"] = listen.description
         document[node: "advertise"] = nil
-        document[node: "state"] = target.stateFolder
+        document[node: "state"] = target.stateDirectory
 
         // Only wildcard and loopback addresses can be reused on another machine.
         let oldPublic = document[node: "public"].flatMap { HostPort($0) }

@@ -1,14 +1,14 @@
 import Glibc
 
-/// Helpers for folder paths.
-enum Folder {
+/// Helpers for directory paths.
+enum DirectoryPath {
     /// The path up to its last slash: empty for `/file`, and `.` for a bare name.
     static func parent(of path: String) -> String {
         guard let lastSlash = path.lastIndex(of: "/") else { return "." }
         return String(path[..<lastSlash])
     }
 
-    /// Whether this user can write to the folder, or could create it if it does not exist.
+    /// Whether this user can write to the directory, or could create it if it does not exist.
     static func isWritable(_ path: String) -> Bool {
         // The slash makes the call fail for a file, and turns the empty path into the root.
         // SAFETY: Swift passes the path as a C string that lives for the call.

@@ -2,7 +2,7 @@ import FoundationEssentials
 import Glibc
 
 /// The directory that `wxkeeper init` creates for a node's configuration and secrets.
-struct NodeFolder {
+struct NodeDirectory {
     /// The user and group created by the Debian package.
     static let serviceUser = "wxkeeper"
     static let configurationName = "wxkeeper.yaml"
@@ -30,14 +30,14 @@ struct NodeFolder {
     }
 
     /// The value for `node.state`.
-    var stateFolder: String { isForService ? "/var/lib/wxkeeper" : "state" }
+    var stateDirectory: String { isForService ? "/var/lib/wxkeeper" : "state" }
 
     /// Returns the path of `file` relative to this directory, or nil if the file is outside it.
     func relativePath(of file: String) -> String? {
-        let folder = URL(filePath: path, directoryHint: .isDirectory).absoluteURL.standardized
-        let components = URL(filePath: file, relativeTo: folder).absoluteURL.standardized.pathComponents
-        guard components.starts(with: folder.pathComponents) else { return nil }
-        return components.dropFirst(folder.pathComponents.count).joined(separator: "/")
+        let directory = URL(filePath: path, directoryHint: .isDirectory).absoluteURL.standardized
+        let components = URL(filePath: file, relativeTo: directory).absoluteURL.standardized.pathComponents
+        guard components.starts(with: directory.pathComponents) else { return nil }
+        return components.dropFirst(directory.pathComponents.count).joined(separator: "/")
     }
 
     /// Creates files that only the node's user can read.

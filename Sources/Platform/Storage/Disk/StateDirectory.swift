@@ -1,15 +1,15 @@
 package import KeeperCore
 
-/// The `node.state` folder.
+/// The `node.state` directory.
 ///
 /// Its files have fixed names, so only one process may use it at a time.
-package enum StateFolder {
+package enum StateDirectory {
     private static let lockName = "state.lock"
 
-    /// Creates a cluster node's folder and locks it until the process exits.
+    /// Creates a cluster node's directory and locks it until the process exits.
     ///
-    /// A cluster node can serve tokens without its folder, so a folder that is not writable is not an error here. The
-    /// features that write to it report that themselves. A single node's folder is locked by its `FileStore`.
+    /// A cluster node can serve tokens without its directory, so a directory that is not writable is not an error here. The
+    /// features that write to it report that themselves. A single node's directory is locked by its `FileStore`.
     ///
     /// - Throws: `rejected` if another process holds the lock.
     package static func lockUntilExit(_ path: String) throws(StoreError) {
@@ -20,9 +20,9 @@ package enum StateFolder {
         }
     }
 
-    /// Creates the folder, and locks it for as long as the returned file is open.
+    /// Creates the directory, and locks it for as long as the returned file is open.
     package static func lock(_ path: String) throws(StoreError) -> OpenFile {
-        OpenFile.createFolder(path)
+        OpenFile.createDirectory(path)
         return try OpenFile.lock(lockName, in: path)
     }
 }
