@@ -781,7 +781,7 @@ paths:
 components:
   securitySchemes:
     bearer: { type: http, scheme: bearer, description: A client key. }
-    basic: { type: http, scheme: basic, description: A client's id and key. }
+    basic: { type: http, scheme: basic, description: A client ID and key. }
   parameters:
     appid:
       { name: appid, in: query, description: Optional if the key has one app., schema: { $ref: "#/components/schemas/AppID" } }

@@ -5,7 +5,7 @@ import Localization
 struct VersionCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "version",
-        abstract: Localized(en: "Print the version and the commit.", zh: "显示版本号和提交号。").translated
+        abstract: Localized(en: "Print the version and commit hash.", zh: "显示版本号和提交号。").translated
     )
 
     @OptionGroup var output: OutputOption

@@ -31,7 +31,7 @@ package final class AlarmBoard: Sendable {
 
     /// Replaces a source's alarms.
     ///
-    /// The source must limit how many it posts.
+    /// The board is unbounded, so each source must limit its own alarms.
     package func set(_ alarms: Alarms, from source: String) {
         bySource.withLock { $0[source] = alarms }
     }

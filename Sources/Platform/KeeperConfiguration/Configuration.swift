@@ -4,8 +4,8 @@ package import KeeperCore
 ///
 /// See `docs/keys.md` for the keys.
 ///
-/// The `Settings` directory has the plain values that other modules use. The `Sections` directory reads each of them from the
-/// file and the environment, using the helpers in `Reading`.
+/// The `Settings` directory has the plain values that other modules use. The `Sections` directory reads each of them
+/// from the file and the environment, using the helpers in `Reading`.
 package struct Configuration: Sendable {
     /// Nil for a single node without Redis.
     package var cluster: ClusterSettings?

@@ -39,7 +39,7 @@ package struct Keyring: Sendable, CustomReflectable {
 
     /// Derives the keyring for one use.
     ///
-    /// Include the cluster's name in `purpose` if the keys must not work in another cluster.
+    /// Include the cluster name in `purpose` if the keys must not work in another cluster.
     package func derived(for purpose: String) -> Keyring {
         Keyring(keys: keys.map { Keys(root: Crypto.deriveKey(from: $0.root, purpose: "wxkeeper purpose \(purpose)")) })
     }

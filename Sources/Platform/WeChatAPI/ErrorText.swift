@@ -20,7 +20,7 @@ struct ErrorText {
         words = text.split { " ,;".contains($0) }
     }
 
-    /// The id that WeChat's support needs to find the request.
+    /// The ID that WeChat support needs to find the request.
     var requestID: Excerpt? {
         guard let labelIndex = words.firstIndex(of: Self.requestIDLabel) else { return nil }
         guard let id = words[(labelIndex + 1)...].first, Self.isRequestID(id) else { return nil }

@@ -4,10 +4,10 @@ extension WeChatReply {
     private static let maxErrmsgBytes = 2000
     private static let requestIDBytes = 20...64
 
-    /// The id that WeChat's or WeCom's support needs to find a failed request.
+    /// The ID that WeChat or WeCom support needs to find a failed request.
     ///
     /// WeChat writes `rid: 6aac005a-01bfdbee-79769285`, and WeCom writes `hint: [1576065934_28_e0fae07666aa6463]`. Only
-    /// such a run of hexadecimal digits is extracted. Unlike `ErrorText`, this is cheap enough for every call.
+    /// IDs in these formats are extracted. Unlike `ErrorText`, this is cheap enough for every call.
     package var requestID: String? {
         guard errcode != 0, let errmsg = members.string("errmsg") else { return nil }
         let text = Array(errmsg.utf8.suffix(Self.maxErrmsgBytes))

@@ -62,7 +62,7 @@ struct AppCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
             abstract: Localized(
-                en: "Change an app's settings. Its secret and other settings are left unchanged.",
+                en: "Update an app's settings. Anything you don't specify is left unchanged.",
                 zh: "修改应用配置；AppSecret 和未指定的配置保持不变。"
             ).translated
         )

@@ -16,7 +16,7 @@ struct ClientCommand: ParsableCommand {
         subcommands: [List.self, Add.self, Change.self, Rotate.self, Revoke.self]
     )
 
-    private static let idHelp = ArgumentHelp(en: "The client's id.", zh: "客户端的 id。")
+    private static let idHelp = ArgumentHelp(en: "The client ID.", zh: "客户端的 id。")
     private static let forceHelp = ArgumentHelp(
         en: "Proceed even if this client is the last admin.",
         zh: "即使它是最后一个管理员也执行。"
@@ -66,7 +66,7 @@ struct ClientCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
             abstract: Localized(
-                en: "Change a client's permissions. Its keys and other settings are left unchanged.",
+                en: "Update a client's permissions. Anything you don't specify is left unchanged.",
                 zh: "修改客户端的权限；密钥和未指定的配置保持不变。"
             ).translated
         )

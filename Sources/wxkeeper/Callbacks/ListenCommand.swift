@@ -22,7 +22,7 @@ struct ListenCommand: AsyncParsableCommand {
     /// These mean that the node rejected the key, the app or the request, so retrying is pointless.
     private static let nonRetryableStatuses = [400, 401, 403, 404]
 
-    @Argument(help: ArgumentHelp(en: "The app's appid.", zh: "应用的 appid。")) var appid: String
+    @Argument(help: ArgumentHelp(en: "The appid.", zh: "应用的 appid。")) var appid: String
 
     @Option(help: ArgumentHelp(en: "The program's callback URL.", zh: "本地程序的回调 URL。", valueName: "url"))
     var to: String

@@ -33,7 +33,7 @@ extension ReloadFailure {
                     zh: "读取文件超过 \(time)仍未完成"
                 ),
                 advice: Localized(
-                    en: "check whether any of the files is a pipe or on an unresponsive disk, then reload again",
+                    en: "check whether one of the files is a named pipe or the disk is unresponsive, then reload again",
                     zh: "请检查配置和密钥文件是不是管道、所在磁盘是否卡住，然后重新加载"
                 )
             )

@@ -17,7 +17,7 @@ final class Reloader: Service {
         let reply: AsyncStream<ReloadResult>.Continuation
     }
 
-    /// A hung disk must not block all later reloads or go unnoticed.
+    /// The timeout for reading the files, so that a hung disk is reported and does not block later reloads.
     static let readTimeout = Duration.seconds(30)
     /// The maximum number of problems to report.
     ///

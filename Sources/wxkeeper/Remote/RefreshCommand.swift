@@ -16,14 +16,14 @@ struct RefreshCommand: AsyncParsableCommand {
         abstract: Localized(en: "Fetch a new token from WeChat now.", zh: "立即向微信获取新的 token。").translated
     )
 
-    @Argument(help: ArgumentHelp(en: "The app's appid.", zh: "应用的 appid。"))
+    @Argument(help: ArgumentHelp(en: "The appid.", zh: "应用的 appid。"))
     var appid: String
 
     @Option(
         help: ArgumentHelp(
             en: """
-                Instead of forcing a refresh, report that WeChat rejected the token in this file ('-' for standard \
-                input).
+                Instead of forcing a refresh, read a token from this file ('-' for standard input) and report it \
+                as rejected by WeChat.
                 """,
             zh: "只上报被微信拒绝的 token，从该文件读取（- 表示标准输入）。",
             valueName: "file"

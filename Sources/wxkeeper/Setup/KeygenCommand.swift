@@ -12,7 +12,7 @@ struct KeygenCommand: ParsableCommand {
         ).translated
     )
 
-    @Option(help: ArgumentHelp(en: "The client's id.", zh: "客户端的 id。"))
+    @Option(help: ArgumentHelp(en: "The client ID.", zh: "客户端的 id。"))
     var id = "client"
 
     @OptionGroup var output: OutputOption

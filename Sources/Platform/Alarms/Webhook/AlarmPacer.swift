@@ -2,7 +2,7 @@ import KeeperCore
 
 /// Rate-limits messages to the webhook.
 ///
-/// The pause between messages about one kind of alarm doubles while they keep coming. This way, an outage that hits
+/// The pause doubles with each consecutive message about the same kind of alarm. This way, an outage that hits
 /// 10,000 apps one by one neither floods the chat nor hides an alarm of another kind.
 struct AlarmPacer {
     /// Each topic has its own backoff.
@@ -23,7 +23,7 @@ struct AlarmPacer {
         var resetsAt: Instant { until + pause + AlarmTracker.debounceInterval }
     }
 
-    /// Chat bots accept twenty messages a minute.
+    /// Chat bots accept at most twenty messages a minute.
     private static let minPause = Duration.seconds(10)
     private static let maxPause = Duration.seconds(600)
     private static let retryPause = Duration.seconds(30)

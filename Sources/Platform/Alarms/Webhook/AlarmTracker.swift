@@ -23,7 +23,7 @@ struct AlarmTracker {
         let firstSeen: Instant
         var lastSeen: Instant
         var lastDelivery: Delivery?
-        /// Any attempt to send the alarm sets this, because a message that timed out may still have arrived.
+        /// This is set even if sending fails, because a message that timed out may still have arrived.
         var needsAllClear = false
     }
 

@@ -28,7 +28,7 @@ package struct Webhook: Sendable {
     package init?(_ configuration: Configuration, directory: CurrentDirectory) {
         guard let settings = configuration.alarms else { return nil }
         self.settings = settings
-        // The proxy is meant for WeChat's hosts, and only WeCom's bots are on one of those.
+        // The proxy is meant for WeChat's hosts, so only WeCom bots use it.
         proxy = settings.format == .wecom ? configuration.wechat.proxy : nil
         formatter = AlarmFormatter(
             language: settings.language,

@@ -2,7 +2,7 @@ import Basics
 import FoundationEssentials
 package import KeeperConfiguration
 
-/// The value of an `Authorization` header: `Bearer KEY`, or `Basic` with a client's id and key.
+/// The value of an `Authorization` header: `Bearer KEY`, or `Basic` with a client ID and key.
 package struct Authorization {
     private static let maxBytes = 2048
 

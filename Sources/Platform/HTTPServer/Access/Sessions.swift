@@ -48,7 +48,7 @@ package struct Sessions: Sendable {
         value(for: holder, expiry: now + Self.lifetimeSeconds)
     }
 
-    /// Returns the logged-in client, or nil if the cookie is forged or expired or its key is no longer valid.
+    /// Returns the logged-in client, or nil if the cookie is forged or expired, or if the key is no longer valid.
     func holder(of cookie: String, in directory: Directory, at now: Int) -> Directory.KeyHolder? {
         let parts = cookie.split(separator: ":", maxSplits: 2)
         guard parts.count == 3, let expiry = Int(parts[0]), now < expiry else { return nil }

@@ -3,7 +3,7 @@ import NIOCore
 
 /// Writes a flat JSON object, keeping members in the order in which they are added.
 ///
-/// It is used for responses to reads, where `JSONEncoder` would cost more than the rest of the request combined.
+/// Read responses use this because `JSONEncoder` would cost more than the rest of the request combined.
 package struct JSONWriter {
     /// Enough for most responses that contain a token.
     private static let initialCapacity = 512

@@ -18,7 +18,7 @@ struct RootResponder: HTTPResponder {
         }
     }
 
-    // An SDK behind two proxies stays well below these.
+    // The thresholds for a large head, which even an SDK behind two proxies stays well below.
     private static let typicalHeadBytes = 2048
     private static let typicalHeaderCount = 32
 

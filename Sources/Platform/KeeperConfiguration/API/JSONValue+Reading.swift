@@ -56,7 +56,7 @@ extension JSONValue {
     /// - Throws: An error that lists every problem found.
     package func check(asClient id: String, after patch: JSONValue, in directory: Directory) throws(ConfigurationError)
     {
-        // A removed app may stay in the lists that already contain it.
+        // A client may keep listing an app that has since been removed.
         let listedBefore = directory.client(id: id)?.apps ?? []
 
         let section = section(named: id, in: "id")

@@ -60,8 +60,8 @@ extension Subscriber {
 
     /// Reads a subscriber's URL, which must be within `node.subscriber-networks` if it comes from the API.
     ///
-    /// An API caller must not be able to make a node post to any address that the node can reach. The API also requires
-    /// an IP address (or `localhost`), because a host name could later resolve to a different one.
+    /// An API caller must not be able to make a node post to arbitrary addresses. The API also requires an IP address
+    /// (or `localhost`), because a host name could later resolve to a different one.
     private static func url(_ value: ConfigNode) -> HTTPURL? {
         guard let url = value.read(.subscriberURL, { try? HTTPURL($0) }) else { return nil }
         guard let networks = value.reader.subscriberNetworks else { return url }

@@ -10,7 +10,7 @@ package struct Subscriber: Equatable, Sendable {
         package let name: String
         /// The `corpid` of a WeCom app.
         ///
-        /// The id of such an app is only a name, which may later be reused for another corporation's app.
+        /// A WeCom app ID is only a name, which may later be reused for another corporation's app.
         package let corporation: String?
 
         package init(app: AppID, name: String, corporation: String? = nil) {

@@ -2,10 +2,10 @@ import Basics
 import Localization
 
 extension AlarmSettings {
-    /// The link must leave room for the alarm in a 2,000-byte message.
+    /// The maximum length of the console URL, which must leave room for the alarm in a 2,000-byte message.
     private static let maxPageURLBytes = 300
 
-    /// Reads `alarms`, or returns nil if the section is omitted or blank or its webhook is invalid.
+    /// Reads `alarms`, or returns nil if the section is missing or empty, or if the webhook is invalid.
     init?(_ section: ConfigNode) {
         guard section.hasValue else { return nil }
 

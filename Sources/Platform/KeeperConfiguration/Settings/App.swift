@@ -35,7 +35,7 @@ package struct App: Equatable, Sendable {
     package var tickets: [TicketType]
     /// The Redis keys where other programs read the token.
     package var mirrors: [MirrorKey] = []
-    /// The hosts whose pages `/jssdk/config` signs.
+    /// The hosts that `/jssdk/config` signs URLs for.
     ///
     /// An empty list allows any host.
     package var jsDomains: [String] = []

@@ -6,7 +6,7 @@ package struct ClusterSettings: Sendable, Equatable {
     static let defaultName = "default"
     static let defaultRedisBudget = 32 << 20
 
-    /// The cluster's name, which prefixes its Redis keys as `wxkeeper:{name}:`.
+    /// The cluster name, which prefixes its Redis keys as `wxkeeper:{name}:`.
     package var name: String
     package var redis: RedisRoute
     /// The path of the CA file for verifying Redis, or nil for the system's trust store.

@@ -9,7 +9,7 @@ enum Lookalikes {
         "－": "-", "—": "-", "／": "/", "＃": "#", "＠": "@", "＄": "$",
     ]
 
-    /// Returns one problem for each line that contains such a character.
+    /// Returns one problem for each line that contains a lookalike character.
     static func problems(in bytes: [UInt8], file: String) -> [Problem] {
         let lines = bytes.withoutByteOrderMark.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         return lines.enumerated().compactMap { index, line in

@@ -110,7 +110,7 @@ package final class NodeDatabase: Sendable {
             do {
                 try self.restoreIfUnlinked()
             } catch  where kind == .removal {
-                // The open file can still be drained.
+                // Even if the file cannot be restored, rows can still be removed from the open database.
             }
             let connection = try self.connection()
             if kind != .removal, (try? self.requireFreeSpace()) == nil {

@@ -65,7 +65,8 @@ package struct OpenFile: ~Copyable {
         // SAFETY: C reads the paths only during the call.
         guard unsafe rename(temporaryPath, path) == 0 else { throw .file(path) }
 
-        // The rename survives a power failure only after the directory is synced. Some file systems do not support that.
+        // The rename survives a power failure only after the directory is synced. Some file systems do not support
+        // that.
         _ = try? OpenFile(directory, flags: O_RDONLY).sync()
     }
 

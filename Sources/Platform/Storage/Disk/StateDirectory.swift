@@ -8,8 +8,8 @@ package enum StateDirectory {
 
     /// Creates a cluster node's directory and locks it until the process exits.
     ///
-    /// A cluster node can serve tokens without its directory, so a directory that is not writable is not an error here. The
-    /// features that write to it report that themselves. A single node's directory is locked by its `FileStore`.
+    /// A cluster node can serve tokens without its directory, so a directory that is not writable is not an error here.
+    /// The features that write to it report that themselves. A single node's directory is locked by its `FileStore`.
     ///
     /// - Throws: `rejected` if another process holds the lock.
     package static func lockUntilExit(_ path: String) throws(StoreError) {

@@ -1,7 +1,7 @@
 import Basics
 package import RedisClient
 
-/// The source of a script, and the name under which Redis caches it.
+/// The source of a script, and the digest that Redis caches it under.
 package struct LuaScript: Sendable {
     let source: String
     package let digest: String

@@ -134,7 +134,7 @@ extension CertificateFailure {
             )
         case .timedOut:
             Localized(
-                en: "check whether any of the files is a pipe or on an unresponsive disk",
+                en: "check whether one of the files is a named pipe or the disk is unresponsive",
                 zh: "请检查证书文件是不是管道、所在磁盘是否卡住"
             )
         }

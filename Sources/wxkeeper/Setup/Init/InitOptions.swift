@@ -15,7 +15,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "The kind of app: 'official-account', 'mini-program' or 'wecom'. Ids starting with 'ww' imply 'wecom'.",
+            en: "The kind of app: 'official-account', 'mini-program' or 'wecom'. IDs starting with 'ww' imply 'wecom'.",
             zh: "official-account（公众号）、mini-program（小程序）或 wecom（企业微信）；ww 开头的 ID 按企业微信处理。"
         )
     )
@@ -37,7 +37,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "The cluster's name in Redis. (default: \(defaultCluster))",
+            en: "The cluster name in Redis. (default: \(defaultCluster))",
             zh: "集群在 Redis 中的名称，默认为 \(defaultCluster)。"
         )
     )
