@@ -52,9 +52,15 @@ package struct KeeperServer: Sendable {
         callbacks = CallbackService(broker: broker, node: node, resources: resources, logger: logger)
 
         let passes = PassIssuer(keyring: node.keyring, formerSecret: formerSecret)
-        let callers = Callers(passes: passes, limiter: resources.limiter)
+        let authenticator = CallerAuthenticator(passes: passes, limiter: resources.limiter)
 
-        var routes = TokenRoutes.all(node: node, tokens: tokens, passes: callers, resources: resources, logger: logger)
+        var routes = TokenRoutes.all(
+            node: node,
+            tokens: tokens,
+            passes: authenticator,
+            resources: resources,
+            logger: logger
+        )
         routes += ConsoleRoutes.all(node: node, tokens: tokens, resources: resources)
         routes += AdminController(node: node, traffic: traffic, resources: resources).routes
         routes += callLog.routes
@@ -63,7 +69,7 @@ package struct KeeperServer: Sendable {
 
         gateway = Gateway(
             tokens: tokens,
-            callers: callers,
+            authenticator: authenticator,
             recorder: traffic.recorder,
             resources: resources,
             ownPaths: routes.filter { $0.audience != .sdk }.map(\.path) + [MetricsController.path]

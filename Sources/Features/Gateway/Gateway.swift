@@ -27,7 +27,7 @@ package final class Gateway: Sendable {
     private let tokenCalls: TokenCalls
     private let logins: Logins
     let keylessCalls: KeylessCalls
-    private let callers: Callers
+    private let authenticator: CallerAuthenticator
     private let limiter: RateLimiter
     private let log: RequestLog
     private let recorder: TrafficRecorder
@@ -39,7 +39,7 @@ package final class Gateway: Sendable {
     /// - Parameter ownPaths: Our own API paths. Unknown paths under them are treated as typos and not forwarded.
     package init(
         tokens: Tokens,
-        callers: Callers,
+        authenticator: CallerAuthenticator,
         recorder: TrafficRecorder,
         resources: ServerResources,
         ownPaths: [String]
@@ -47,7 +47,7 @@ package final class Gateway: Sendable {
         directory = resources.directory
         limiter = resources.limiter
         log = resources.log
-        self.callers = callers
+        self.authenticator = authenticator
         self.recorder = recorder
 
         // WeChat has paths below `/card` too.
@@ -147,7 +147,7 @@ package final class Gateway: Sendable {
         switch path.handling {
         case .token, .tokenIfNamed:
             if reservedPrefixes.contains(where: path.hasPrefix) { return nil }
-            guard let caller = try callers.caller(of: request, to: path, query: query, from: requester) else {
+            guard let caller = try authenticator.caller(of: request, to: path, query: query, from: requester) else {
                 return nil
             }
             return try await tokenCalls.forward(request, to: path, by: caller, from: requester)
@@ -157,7 +157,7 @@ package final class Gateway: Sendable {
             return try await keylessCalls.forward(request, to: path, at: server, needing: permission, from: requester)
         case .rejected(let reason):
             // No key would help, so the response is the same with or without one.
-            let client = (try? callers.caller(of: request, to: path, query: query, from: requester))?.client.id
+            let client = (try? authenticator.caller(of: request, to: path, query: query, from: requester))?.client.id
             throw APIError(.forbidden, reason.message(path: path.pattern ?? "", client: client), client: client)
         }
     }

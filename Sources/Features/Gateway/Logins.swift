@@ -101,7 +101,7 @@ struct Logins: Sendable {
         let mask = SecretMask(secret)
         let body = mask.applied(to: upstreamResponse.body)
         let members = upstreamResponse.status == 200 && upstreamResponse.isComplete ? JSON.fields(body) : nil
-        guard let members, !members.contains(where: { mask.findsEscapedFragment(in: $0.value) }) else {
+        guard let members, !members.contains(where: { mask.matchesAfterPercentDecoding($0.value) }) else {
             // A thrown failure would become errcode -1, and the SDK would retry with a code that is already used.
             let failure = APIError(.badGateway, .loginResponseUnexpected(status: upstreamResponse.status))
             requester.attribution.update { details in

@@ -23,7 +23,7 @@ package struct PassIssuer: Sendable {
     /// The latest possible expiry of a pass issued before this process started, in Unix seconds.
     ///
     /// We do not know when the node joined its cluster, so each restart accepts the former key for one more lifetime.
-    private let lastFormerExpiry = Self.now + lifetimeSeconds
+    private let formerKeyCutoff = Self.now + lifetimeSeconds
 
     /// Creates an issuer.
     ///
@@ -76,7 +76,7 @@ package struct PassIssuer: Sendable {
 
     private func isAuthentic(_ text: String, claiming pass: Pass, clientKey: Client.Key, app: App?) -> Bool {
         var keyrings = [keyring]
-        if let formerKeyring, pass.expiry <= lastFormerExpiry {
+        if let formerKeyring, pass.expiry <= formerKeyCutoff {
             keyrings.append(formerKeyring)
         }
         return keyrings.contains { keyring in

@@ -28,7 +28,7 @@ struct SecretMask {
     }
 
     /// Whether the text contains a fragment of the secret after percent-decoding.
-    func findsEscapedFragment(in text: String) -> Bool {
+    func matchesAfterPercentDecoding(_ text: String) -> Bool {
         Self.runs(in: Array(text.percentDecoded.utf8)).contains(where: runs.contains)
     }
 

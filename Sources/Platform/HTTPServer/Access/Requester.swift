@@ -75,7 +75,7 @@ package struct Requester: Sendable {
     /// its own permission, rate and app checks:
     /// - `Gatekeeper`, for a key in the `Authorization` header of our own routes.
     /// - `DropInController`, for a key or an AppSecret on WeChat's token paths, and for Wechaty's `/token`.
-    /// - `Callers`, for a pass or a key in a gateway call or on WeChat's ticket paths.
+    /// - `CallerAuthenticator`, for a pass or a key in a gateway call or on WeChat's ticket paths.
     /// - `Logins`, for a key or an AppSecret in a user login.
     ///
     /// Keyless calls, and ticket reads that use the app's real token, have no client and never get here.

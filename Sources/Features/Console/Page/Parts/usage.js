@@ -71,11 +71,11 @@ export function usageKey(row) {
 /** Groups rows by path. Paths that are over quota come first, then the busiest, and reads last. */
 function rowsByPath(rows) {
   const paths = groupBy(rows, row => row.path).map(members => {
-    members.sort((one, other) => successes(other) - successes(one));
+    members.sort((a, b) => successes(b) - successes(a));
     const calls = sum(members, "calls");
     return { members, calls, total: calls - sum(members, "failed"), rank: pathRank(members) };
   });
-  paths.sort((one, other) => one.rank - other.rank || other.calls - one.calls);
+  paths.sort((a, b) => a.rank - b.rank || b.calls - a.calls);
   return paths.flatMap(({ members, total }) => members.map((row, index) => ({ ...row, total, isFirst: index === 0 })));
 }
 

@@ -148,7 +148,7 @@ function appDetails(app) {
 }
 
 function appEvents({ rotations, changes = [] }) {
-  const entries = [...rotations, ...changes].sort((one, other) => other.at_ms - one.at_ms);
+  const entries = [...rotations, ...changes].sort((a, b) => b.at_ms - a.at_ms);
   return eventList(entries, 10);
 }
 

@@ -99,7 +99,7 @@ function resultCell(call, explanations) {
 
 /** Explains each kind of failure in the list once, most frequent first. */
 function failureExplanations(calls, explanations = {}) {
-  const kinds = groupBy(calls.filter(hasFailed), failureCode).sort((one, other) => other.length - one.length);
+  const kinds = groupBy(calls.filter(hasFailed), failureCode).sort((a, b) => b.length - a.length);
   if (kinds.length === 0) return null;
   const items = kinds.map(([call]) => explanationItem(call, explanations));
   const rest = items.splice(MAX_EXPLANATIONS);

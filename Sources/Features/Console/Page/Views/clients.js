@@ -113,18 +113,18 @@ function matchesClient(client, search) {
   return words.some(word => word.toLowerCase().includes(search));
 }
 
-function compareClients(one, other) {
+function compareClients(a, b) {
   const seenAt = client => Date.parse(client.lastUse?.at) || 0;
-  const byName = one.id < other.id ? -1 : 1;
+  const byName = a.id < b.id ? -1 : 1;
   switch (route.filters.sort) {
     case "calls":
-      return other.calls - one.calls || byName;
+      return b.calls - a.calls || byName;
     case "seen":
-      return seenAt(other) - seenAt(one) || byName;
+      return seenAt(b) - seenAt(a) || byName;
     case "id":
       return byName;
     default:
-      return other.usesOldKey - one.usesOldKey || byName;
+      return b.usesOldKey - a.usesOldKey || byName;
   }
 }
 

@@ -28,7 +28,7 @@ export function unusedLabel(client) {
 
 export function lastUse(client) {
   const uses = client.keys.flatMap(keyUses);
-  return uses.sort((one, other) => Date.parse(other.at) - Date.parse(one.at))[0];
+  return uses.sort((a, b) => Date.parse(b.at) - Date.parse(a.at))[0];
 }
 
 /** Keys in the configuration file have no creation date, so prefer the last one that does not expire. */

@@ -13,11 +13,11 @@ package struct Caller {
 }
 
 /// Authenticates gateway calls by their pass or key.
-package struct Callers: Sendable {
+package struct CallerAuthenticator: Sendable {
     private let passes: PassIssuer
     private let limiter: RateLimiter
     /// Counts requests with an `access_token` that is neither a key nor a pass.
-    private let realTokens = AddressLimiter(3, per: .seconds(60))
+    private let realTokenLimiter = AddressLimiter(3, per: .seconds(60))
 
     package init(passes: PassIssuer, limiter: RateLimiter) {
         self.passes = passes
@@ -43,7 +43,7 @@ package struct Callers: Sendable {
         // from WeChat would keep fetching new ones and exhaust the account's quota, so limit how often we send that
         // code.
         let address = requester.address
-        guard realTokens.admits(address) else { throw APIError(.forbidden, .realTokenAgain(address: address)) }
+        guard realTokenLimiter.admits(address) else { throw APIError(.forbidden, .realTokenAgain(address: address)) }
         throw APIError(.unauthorized, .realToken, errcode: 40_001)
     }
 
@@ -97,12 +97,12 @@ package struct Callers: Sendable {
     /// HTTP no header reliably identifies that site. Browsers also keep a password that the console has rejected.
     private func mayBeBrowser(_ request: Request, of client: Client) -> Bool {
         let mayUseConsole = client.can(.observe) || client.can(.operate)
-        let hasBrowserName = request.headers[.userAgent]?.hasPrefix("Mozilla/") == true
-        return mayUseConsole || request.hasBrowserHeader || hasBrowserName
+        let hasBrowserUserAgent = request.headers[.userAgent]?.hasPrefix("Mozilla/") == true
+        return mayUseConsole || request.hasBrowserHeader || hasBrowserUserAgent
     }
 }
 
-extension Callers: PassProvider {
+extension CallerAuthenticator: PassProvider {
     package var advertisedLifetimeSeconds: Int { PassIssuer.advertisedLifetimeSeconds }
 
     package func issue(for app: App, to holder: Directory.KeyHolder) -> String {
