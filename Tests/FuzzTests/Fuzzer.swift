@@ -1,7 +1,7 @@
 #if FUZZING
     import FoundationEssentials
 
-    /// Writes the seeds for `FUZZ_TARGET` to the `FUZZ_CORPUS` folder, and runs libFuzzer on that target.
+    /// Writes the seeds for `FUZZ_TARGET` to the `FUZZ_CORPUS` directory, and runs libFuzzer on that target.
     ///
     /// All arguments are passed to libFuzzer. If no target is set, this lists the targets.
     @main enum Fuzzer {

@@ -21,7 +21,7 @@ import Testing
             for route in routes {
                 let method = route.method.rawValue.lowercased()
                 let operation = try #require(paths[route.path]?[method], "\(route.path)")
-                // Only an operation that needs no key overrides the document's `security`.
+                // Only unauthenticated operations override the document's `security`.
                 let needsKey = route.audience != .anyone && route.audience != .sdk
                 #expect(needsKey == (operation["security"] == nil), "\(route.path)")
                 if needsKey {

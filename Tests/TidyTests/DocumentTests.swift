@@ -14,7 +14,7 @@ struct DocumentTests {
         pages = try ["README.md"] + Repository.files(in: "docs", endingIn: ".md")
     }
 
-    @Test func `every link has a target`() throws {
+    @Test func `no link is broken`() throws {
         for page in pages {
             for link in try links(on: page) {
                 #expect(try targetExists(link), "\(page) links to \(link)")
@@ -22,7 +22,7 @@ struct DocumentTests {
         }
     }
 
-    @Test func `every page is linked to`() throws {
+    @Test func `no page is orphaned`() throws {
         let linked = try pages.flatMap(links)
         let unlinked = Set(pages).subtracting(linked)
         #expect(unlinked.isEmpty)

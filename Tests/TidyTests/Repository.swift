@@ -20,7 +20,7 @@ enum Repository {
 
     /// Recursively lists the files in `folder` that end in `suffix`.
     ///
-    /// Throws if the folder does not exist.
+    /// Throws if the directory does not exist.
     static func files(in folder: String, endingIn suffix: String = "") throws -> [String] {
         try FileManager.default.subpathsOfDirectory(atPath: root.appending(path: folder).path)
             .filter { $0.hasSuffix(suffix) }

@@ -31,7 +31,7 @@ struct Target {
 
     private static func load() async throws -> [Target] {
         let json = try await Sandbox.with { sandbox in
-            // A running `swift test` holds the lock on the default build folder.
+            // A running `swift test` holds the lock on the default build directory.
             let arguments = ["package", "--scratch-path", sandbox.path, "dump-package"]
             let environment = ProcessInfo.processInfo.environment
             let dump = try await ProcessResult(

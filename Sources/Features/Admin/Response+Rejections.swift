@@ -24,7 +24,7 @@ private struct RejectionDocument: Encodable {
 }
 
 extension Response {
-    /// A 64 KB body can contain thousands of errors.
+    /// Limits the response size, because a 64 KB body can contain thousands of errors.
     private static let maxProblems = 100
 
     init(rejecting request: ChangeRequest, because rejection: ChangeRejection, in language: Language) {

@@ -99,7 +99,7 @@ package final class EventBroker: Sendable {
         self.logger = logger
         node = settings.id
         hasOutbox = Atomic(outbox.exists)
-        // Derive the key without the cluster's name, so that the backlog survives a rename.
+        // Derive the key without the cluster name, so that the backlog survives a rename.
         let keyring = keyring.derived(for: "events")
         self.keyring = keyring
         store = EventStore(outbox: outbox, shared: queue, keyring: keyring, directory: directory)

@@ -74,7 +74,7 @@ struct KeylessCalls: Sendable {
         return parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
     }
 
-    /// Whether the request originates at its address, rather than being relayed from elsewhere.
+    /// Whether the request originated at the caller's address, rather than being relayed from elsewhere.
     ///
     /// A proxy or a browser inside the network would otherwise let outsiders use a client's address.
     private func isDirectRequest(_ request: Request, of requester: Requester) -> Bool {

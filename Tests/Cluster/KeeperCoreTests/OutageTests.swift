@@ -87,7 +87,7 @@ struct OutageTests {
         #expect(cluster.world.now - start < 1)
     }
 
-    /// The phases span one watch interval.
+    /// Revokes the token at six different points in the watch interval.
     @Test(arguments: 0..<6)
     func `other nodes watch the token while the last leader cannot reach WeChat`(phase: Int) {
         let cluster = SimulatedCluster([.stable])
@@ -148,7 +148,7 @@ struct OutageTests {
         #expect(cluster.serves(.wecom))
     }
 
-    @Test func `a last leader that cannot reach WeChat gets everything from its peers`() {
+    @Test func `a former leader that cannot reach WeChat gets everything from its peers`() {
         let specs: [CredentialSpec] = [.stable, .stableTicket, .wecom]
         let cluster = SimulatedCluster(specs)
         let leader = cluster.startOutage()
@@ -294,7 +294,7 @@ extension SimulatedCluster {
 
     fileprivate func node(otherThan other: SimulatedNode) -> SimulatedNode { running.first { $0 !== other } ?? other }
 
-    /// Reports the token that `node` is serving back to that node.
+    /// Tells `node` that its current token was rejected.
     fileprivate func reportOwnToken(_ id: CredentialID, at node: SimulatedNode) -> ResponseKind? {
         refresh(.report(node.token(id)), id, at: node)
     }

@@ -107,13 +107,13 @@ struct SnapshotTests {
         #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == nil)
     }
 
-    @Test func `a difference in another app does not explain a missing token`() {
+    @Test func `a missing token is not blamed on a mismatch in another app`() {
         let cluster = SimulatedCluster([.stable])
         let reading = readMissingToken(in: cluster, differences: [.onlyHere(.app(AppID("another")))])
         #expect(reading == .missing(nil, retryAfter: .seconds(1)))
     }
 
-    @Test func `a difference in an app explains its missing token, even if many other apps differ`() {
+    @Test func `a missing token is blamed on its app's mismatch, even if many other apps differ`() {
         let cluster = SimulatedCluster([.stable])
         let own = Difference.Kind.onlyHere(.app(CredentialID.stable.app))
         let others = (1...8).map { Difference.Kind.onlyHere(.app(AppID("another\($0)"))) }

@@ -213,7 +213,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `without a writable folder, a node applies changes but cannot commit any`() async throws {
+    @Test func `without a writable directory, a node applies changes but cannot commit any`() async throws {
         try await Harness.with { harness in
             try await harness.run("a") { try await $0.commit(.putClient("shop")) }
             let file = try harness.sandbox.write("", to: "file")

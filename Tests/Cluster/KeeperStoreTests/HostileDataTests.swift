@@ -121,7 +121,7 @@ extension StoreTests {
             try await withRedis { store, server in
                 try await writeAllValueTypes(to: store)
 
-                // Give each value a different app, list, version, holder or name from the one it was encrypted for.
+                // Move each encrypted value to a different app, list, version, holder or name.
                 try await server.send("COPY", key("tok:wxshop"), key("tok:other"))
                 try await server.send("COPY", key("history:terms"), key("history:rotations"))
                 try await server.send("HSET", key("tok:wxshop"), "version", "8")

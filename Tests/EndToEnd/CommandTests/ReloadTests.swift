@@ -71,7 +71,7 @@ import Testing
         }
     }
 
-    @Test func aNodeWithoutAFileIsFoundByItsStateFolder() async throws {
+    @Test func aNodeWithoutAFileIsFoundByItsStateDirectory() async throws {
         try await Machine.with { machine in
             let app = "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret)"
             try await machine.serve("\(app) WXKEEPER_LISTEN=\(machine.address) WXKEEPER_STATE=a wxkeeper serve")
@@ -103,7 +103,7 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: isLongRun)) func aFileThatHangsFailsTheReloadButNotTheNextOne() async throws {
+    @Test(.enabled(if: isLongRun)) func aReloadThatHangsOnAFileFailsWithoutBlockingTheNextOne() async throws {
         try await Machine.with { machine in
             try machine.configure("clients: [{ id: ops, key: { file: key }, apps: all }]")
             try machine.sandbox.write(clientKey, to: "key")

@@ -116,7 +116,7 @@ import WeChatSimulator
 
     // MARK: The generated key
 
-    @Test func theGeneratedKeyLogsUsersIn() async throws {
+    @Test func theGeneratedKeyCanBeUsedForUserLogins() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve("WXKEEPER_STATE=state wxkeeper serve --config a.yaml")

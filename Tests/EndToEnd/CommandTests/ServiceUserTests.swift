@@ -9,11 +9,11 @@ import Testing
     private let reload = "./wxkeeper reload --config a.yaml"
     private let check = "./wxkeeper check --config a.yaml"
 
-    /// Writes a secret to the file `key`, and makes the service user the owner of the home folder.
+    /// Writes a secret to the file `key`, and makes the service user the owner of the home directory.
     private func prepare(_ machine: Machine) async throws {
         try machine.configure("clients: [{ id: ops, key: { file: key }, apps: all }]")
         try machine.sandbox.write(clientKey, to: "key")
-        // Other users may not have access to the build folder.
+        // Other users may not have access to the build directory.
         try await machine.run("cp $(command -v wxkeeper) . && chown 61001 . a.yaml key && chmod 755 .").checked()
     }
 
@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test func theAdviceForAWorldReadableSecretIsChownAndThenChmod() async throws {
+    @Test func checkSuggestsChownThenChmodForAWorldReadableSecret() async throws {
         try await Machine.with { machine in
             try await prepare(machine)
 
@@ -60,7 +60,7 @@ import Testing
         }
     }
 
-    @Test func anotherUserCannotReloadEvenIfTheFoldersAreWorldReadable() async throws {
+    @Test func anotherUserCannotReloadEvenIfTheDirectoriesAreWorldReadable() async throws {
         try await Machine.with { machine in
             let node = try await serve(machine)
             try await machine.run("chmod 644 a.yaml && find .local -type d -exec chmod 755 {} +").checked()

@@ -4,7 +4,7 @@ import Testing
 @Suite(.serialized) struct SignalTests {
     // MARK: SIGTERM
 
-    @Test func sigtermDrainsAndASecondOneExits() async throws {
+    @Test func theNodeDrainsOnTheFirstSigtermAndExitsOnTheSecond() async throws {
         try await Machine.with { machine in
             try machine.configure(drain: "5m")
             let node = try await machine.serve()

@@ -32,7 +32,7 @@ import Testing
         }
     }
 
-    @Test func `a node without a writable folder serves tokens`() async throws {
+    @Test func `a node without a writable directory serves tokens`() async throws {
         try await withClusterNode { machine, _ in
             try await machine.serve("WXKEEPER_STATE=/dev/null/state \(serve)")
 

@@ -83,7 +83,7 @@ struct SDKCaller {
         }
     }
 
-    /// Compiles the Java and Go clients once, with the classes from the SDK guide, and returns their folder.
+    /// Compiles the Java and Go clients once, with the classes from the SDK guide, and returns their directory.
     fileprivate static let build = Task {
         let script = """
             programs=$0 examples=$1

@@ -89,7 +89,7 @@ import Testing
         }
     }
 
-    @Test func `a session is invalid once it or its key expires, or if it is tampered with`() throws {
+    @Test func `a session is rejected if it is expired, tampered with or tied to an expired key`() throws {
         var configuration = try Configuration(yaml: configuration)
         let directory = Directory(configuration)
         let sessions = Sessions(keyring: Keyring(Secret("secret")))

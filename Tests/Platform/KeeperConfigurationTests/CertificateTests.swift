@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct CertificateTests {
-    /// A folder with a CA certificate, `ca.pem`, and a certificate that it issued, `leaf.pem`.
+    /// A directory with a CA certificate, `ca.pem`, and a certificate that it issued, `leaf.pem`.
     private struct Files {
         let sandbox: Sandbox
         let authority: Certificate
@@ -95,7 +95,7 @@ import Testing
         }
     }
 
-    @Test func `a relative path is resolved against the configuration's folder`() async throws {
+    @Test func `a relative path is resolved against the configuration directory`() async throws {
         try await withFiles { files in
             let configuration = try read("wechat: { ca: ca.pem }", in: files.folder)
 

@@ -56,7 +56,7 @@ import Testing
         #expect(isAccepted == isAllowed)
     }
 
-    @Test func `a patch that lists only a subscriber's id keeps it and its secrets`() throws {
+    @Test func `a patch that lists only an ID keeps the subscriber and its secrets`() throws {
         let before = try setting(subscribers: #"{"id":"a","client":"a","token":"BBBBB"},{"id":"b","client":"b"}"#)
         let patch = try setting(subscribers: #""a",{"id":"c","client":"c"}"#)
         let after = before.patched(asApp: AppID("wx2"), with: patch)

@@ -20,7 +20,7 @@ import Testing
         ("XDG_STATE_HOME", "/x", "/x/wxkeeper"),
         ("STATE_DIRECTORY", "/var/lib/w:/other", "/var/lib/w"),
     ])
-    func `the state folder follows the standard variables`(name: String, value: String, state: String) throws {
+    func `the state directory follows the standard variables`(name: String, value: String, state: String) throws {
         var environment = oneApp
         environment[name] = value
 

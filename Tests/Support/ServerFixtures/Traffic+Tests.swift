@@ -7,7 +7,7 @@ import TestSupport
 extension Traffic {
     /// Creates an instance backed by a SQLite database in `folder`.
     ///
-    /// The folder isn't accessed until you run or query the instance.
+    /// The directory isn't accessed until you run or query the instance.
     convenience init(_ configuration: Configuration, folder: String = "/nonexistent", log: LogRecorder = LogRecorder())
     {
         let store = SQLiteTrafficStore(folder: folder)

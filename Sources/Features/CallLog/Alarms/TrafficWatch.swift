@@ -7,7 +7,7 @@ import KeeperCore
 ///
 /// Every node reads all summaries and computes the same alarms, so only the leader needs to send them.
 struct TrafficWatch {
-    /// Quotas are per app and path.
+    /// Identifies a quota by app and path.
     struct Quota: Hashable {
         let app: AppID
         let path: String

@@ -12,7 +12,7 @@ actor CallReader {
         var calls: [CallRecord] = []
     }
 
-    /// A full copy takes about 4 MB, so it is dropped after this long without a query.
+    /// How long to keep an unused copy, which can take about 4 MB.
     private static let idleTime = Duration.seconds(60)
     private static let maxInternedNames = 2000
 

@@ -7,9 +7,9 @@ package struct CallRecord: Hashable, Sendable {
     /// When the response started.
     package var at: Date
     package var node = ""
-    /// The client's id, or empty for a keyless call.
+    /// The client ID, or empty for a keyless call.
     package var client: String
-    /// The app's id, or empty if the call has no app or was rejected before its app was known.
+    /// The app ID, or empty if the call has no app or was rejected before its app was known.
     package var app: String
     /// The path, with any segments that might be secret masked.
     package var path: String

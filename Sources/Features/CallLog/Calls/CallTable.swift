@@ -8,7 +8,7 @@ import Localization
 enum CallTable {
     /// Keeps a batch below `MAX_BATCH_BYTES` in `traffic.lua` by dropping any additional messages.
     private static let maxMessages = 16
-    /// A later version may append fields to a message, but it stays shorter than a call.
+    /// A later version may add fields, but a message row will always have fewer than a call row.
     private static let fieldsPerMessage = 2..<fieldsPerCall
     private static let fieldsPerCall = 12
 

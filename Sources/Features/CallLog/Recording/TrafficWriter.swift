@@ -8,8 +8,8 @@ import Synchronization
 /// Writes the recorder's data to the store.
 ///
 /// Counts and calls are sent at most once. After an error we cannot know whether they arrived, so they are dropped
-/// along with the rest of that round. The store may therefore miss some, but never has duplicates. Key usage records
-/// are safe to write twice, so they are kept for the next round.
+/// along with the rest of that flush. The store may therefore miss some, but never has duplicates. Key usage records
+/// are safe to write twice, so they are kept for the next flush.
 struct TrafficWriter {
     /// Nil if the last write succeeded.
     private(set) var lastError: StoreError?
@@ -21,9 +21,9 @@ struct TrafficWriter {
     private let recorder: TrafficRecorder
     private let logger: Logger
     private var unwrittenKeyUses: [[UInt8]: [KeyUse]] = [:]
-    /// Whether any write has been attempted in this round.
+    /// Whether any write has been attempted during this flush.
     private var hasTried = false
-    /// The error that ended this round.
+    /// The error that ended this flush.
     private var failure: StoreError?
 
     init(store: any TrafficStore, keyring: Keyring, recorder: TrafficRecorder, logger: Logger) {
@@ -91,7 +91,8 @@ struct TrafficWriter {
         }
     }
 
-    /// Runs a write unless one has already failed in this round, so that an unavailable store costs only one timeout.
+    /// Runs a write unless one has already failed during this flush, so that an unavailable store costs only one
+    /// timeout.
     private mutating func attempt(_ write: (inout Self) async throws(StoreError) -> Void) async -> Bool {
         guard failure == nil else { return false }
         hasTried = true

@@ -5,7 +5,7 @@ import Storage
 
 /// A SQLite-backed traffic store for a single node.
 ///
-/// The data is kept in `traffic.sqlite` in the node's state folder.
+/// The data is kept in `traffic.sqlite` in the node's state directory.
 package struct SQLiteTrafficStore: TrafficStore {
     private static let schema = """
         CREATE TABLE batches (
@@ -25,7 +25,7 @@ package struct SQLiteTrafficStore: TrafficStore {
 
     /// Creates a store that opens its file on the first command.
     ///
-    /// The folder must exist by then.
+    /// The directory must exist before that command runs.
     package init(folder: String) {
         self.init(folder: folder, minFreeBytes: NodeDatabase.minFreeBytes)
     }
@@ -172,7 +172,7 @@ package struct SQLiteTrafficStore: TrafficStore {
 }
 
 extension Database {
-    /// Runs a cached statement, because parsing it costs three times as much as running it.
+    /// Runs a cached statement, because parsing SQL costs three times as much as executing it.
     fileprivate func run(_ sql: String, _ arguments: StatementArguments) throws {
         try cachedStatement(sql: sql).execute(arguments: arguments)
     }

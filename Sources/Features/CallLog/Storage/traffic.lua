@@ -206,7 +206,7 @@ local keyUsesIndex = prefix .. 'seen'
 
 -- Deletes the records for the least recently used keys, and returns the remaining size.
 local function trimKeyUses(maxBytes)
-  local maxDeletions = 20000 -- Bounds the time that this takes.
+  local maxDeletions = 20000 -- Bounds the running time.
   checkType(keyUsesIndex, 'zset')
   redis.call('ZREMRANGEBYSCORE', keyUsesIndex, '-inf', digits(now - KEY_USES_LIFE))
   local count, maxCount = redis.call('ZCARD', keyUsesIndex), math.floor(maxBytes / KEY_USES_BYTES)

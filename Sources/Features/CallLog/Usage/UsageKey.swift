@@ -5,9 +5,9 @@ package struct UsageKey: Hashable, Sendable {
     /// The catch-all row, used when there is no space for a client's overflow row.
     static let rest = UsageKey(client: other, app: other, path: other)
 
-    /// The client's id, or empty for a keyless request.
+    /// The client ID, or empty for a keyless request.
     package let client: String
-    /// The app's id, or empty if the request has no app or was rejected before its app was known.
+    /// The app ID, or empty if the request has no app or was rejected before its app was known.
     package let app: String
     package let path: String
 

@@ -69,7 +69,7 @@ struct UsageLedger {
     /// Increments the store's rows, and redirects any that do not fit to their `overflow`.
     mutating func write(_ rows: [UsageLabel: UsageCounts]) async throws(StoreError) {
         var unwritten = rows
-        // A rejected row moves to its client's overflow row and then to `rest`, so three rounds are enough.
+        // A rejected row moves to its client's overflow row and then to `rest`, so three passes are enough.
         for _ in 1...3 {
             let attempted = redirectingRejected(unwritten)
             unwritten = [:]

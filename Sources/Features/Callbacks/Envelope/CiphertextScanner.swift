@@ -21,7 +21,7 @@ struct CiphertextScanner {
     private let bytes: [UInt8]
     private var index = 0
 
-    /// Returns the ciphertext, or nil if `Encrypt` is missing or empty or the body declares a DOCTYPE.
+    /// Returns the ciphertext, or nil if `Encrypt` is missing or empty, or if the body declares a DOCTYPE.
     static func ciphertext(in body: [UInt8]) -> String? {
         var scanner = CiphertextScanner(bytes: body)
         guard !scanner.hasDoctype else { return nil }

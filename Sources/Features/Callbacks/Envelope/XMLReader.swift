@@ -5,8 +5,12 @@ import CExpat
 ///
 /// Parsing stops at a DOCTYPE, so entities can never be declared, expanded or fetched.
 @safe final class XMLReader {
+    /// The nesting limit.
+    ///
     /// Expat allocates memory for each open element, and WeChat's deepest messages have about ten levels.
     private static let maxDepth = 64
+    /// The maximum number of elements to parse.
+    ///
     /// Each new name costs expat a microsecond, and a body can hold tens of thousands.
     private static let maxElements = 5000
     private static let childDepth = 2

@@ -165,8 +165,8 @@ final class BacklogMonitor: Sendable {
                 peers.removeAll { $0.outbox == peer.outbox }
                 peers.append(peer)
             }
-            // Nodes cloned from the same state folder share an outbox id and overwrite each other's reports. The node
-            // whose name sorts last picks a new id.
+            // Nodes cloned from the same state directory share an outbox id and overwrite each other's reports. The
+            // node whose name sorts last picks a new id.
             if reports.contains(where: { $0.outbox == own.outbox && $0.isRunning && $0.content.node < own.content.node }
             ) {
                 try? await store.outbox.renewID()

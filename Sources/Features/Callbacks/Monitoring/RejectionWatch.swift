@@ -12,6 +12,8 @@ struct RejectionWatch {
         let lastAt: Date
     }
 
+    /// The number of consecutive rejections that raises an alarm.
+    ///
     /// WeChat tries each push three times, so a single push cannot reach this threshold.
     private static let alarmThreshold = 5
     /// Streaks expire, because a quiet account may never receive a valid push to clear the alarm.

@@ -18,6 +18,8 @@ import Threads
 ///
 /// Every signature or decryption error gets the same 403. The log has the reason, but never any content.
 package final class CallbackReceiver: Sendable {
+    /// The maximum body size.
+    ///
     /// WeChat documents no limit, but its messages are a few kilobytes, and compatible mode more than doubles that.
     private static let maxBodyBytes = 256 << 10
     /// How long to delay an error response.
@@ -43,7 +45,9 @@ package final class CallbackReceiver: Sendable {
 
     private let broker: EventBroker
     private let log: RequestLog
-    /// Pushes of normal size do not need these slots, so an attacker who takes them all cannot block those pushes.
+    /// Limits concurrent reads of large bodies.
+    ///
+    /// Normal-sized pushes skip this limit, so an attacker who takes every slot cannot block them.
     private let largeBodySlots: Slots
     /// Keyed by signature, so that replays of a captured push cannot take the slots of genuine ones.
     private let copySlots: Slots
@@ -93,7 +97,7 @@ package final class CallbackReceiver: Sendable {
     /// Stores a push, and responds with a subscriber's reply or else with `success`.
     ///
     /// - Throws: 413 or 415 if the body cannot be read, or 503 if the push cannot be stored or the node is overloaded.
-    ///   The 503 is delayed until WeChat has timed out, so that it retries. During a flood it may be sent immediately.
+    ///   The 503 is delayed until WeChat has timed out, to trigger a retry. Under heavy load the delay may be skipped.
     package func handlePush(
         _ request: Request,
         for appid: String,

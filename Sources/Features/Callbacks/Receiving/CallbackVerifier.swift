@@ -6,9 +6,13 @@ import KeeperConfiguration
 ///
 /// It does no I/O and never reads the clock.
 struct CallbackVerifier {
+    /// The maximum age of an encrypted push.
+    ///
     /// WeChat Shop (微信小店) retries a push for more than three and a half hours.
     static let maxAge = Duration.seconds(4 * 3600)
-    /// A plain signature does not cover the body, so an eavesdropper could reuse it with any body until it expires.
+    /// The maximum age of a plain-mode push.
+    ///
+    /// A plain signature does not cover the body, so an eavesdropper could reuse an unexpired one with any body.
     static let maxPlainAge = Duration.seconds(300)
     /// How far in the future a timestamp may be.
     static let maxClockSkew = Duration.seconds(300)

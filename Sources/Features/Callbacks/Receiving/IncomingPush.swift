@@ -11,7 +11,7 @@ struct IncomingPush {
     let keys: CallbackKeys
     /// The signature, if the push is in plain mode.
     ///
-    /// It does not cover the body, so we must prevent it from being reused with a different one.
+    /// Plain signatures do not cover the body, so we must prevent their reuse with a different body.
     let plainSignature: String?
     /// The subscribers that want this type of message.
     private let subscribers: [Subscriber]

@@ -19,7 +19,7 @@ enum PushDecision: Equatable {
     static let replyIfInTimeLimit = Duration.milliseconds(4500)
     /// The timeout for `replyOnly`.
     ///
-    /// It must be under 17 seconds, when the load balancer tries another node.
+    /// It must be under 17 seconds, after which the load balancer tries another node.
     static let replyOnlyLimit = Duration.seconds(15)
 
     /// Chooses a response based on the result of storing the push.

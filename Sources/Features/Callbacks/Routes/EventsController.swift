@@ -8,6 +8,8 @@ import KeeperNode
 
 /// The routes for pull subscribers.
 struct EventsController: Sendable {
+    /// The maximum duration of a long poll.
+    ///
     /// Load balancers often time out a request that has been idle for a minute.
     private static let maxWaitSeconds = 50
     /// A draining node ends long polls early, but not so fast that callers spin.
@@ -17,6 +19,8 @@ struct EventsController: Sendable {
 
     let broker: EventBroker
     let node: any NodeAPI
+    /// Limits concurrent requests.
+    ///
     /// A response may be a few megabytes, and holds its slot until the caller has read it.
     private let fetchSlots: Slots
     private let acknowledgementSlots: Slots

@@ -22,7 +22,9 @@ final class EventStore: Sendable {
         var isRedisReachable = true
     }
 
-    /// Leaves most of WeChat's five-second timeout for the disk write and the subscriber's reply.
+    /// How long a push waits for Redis.
+    ///
+    /// This leaves most of WeChat's five-second timeout for the disk write and the subscriber's reply.
     private static let redisTimeout = Duration.milliseconds(500)
 
     let outbox: Outbox
@@ -129,7 +131,7 @@ final class EventStore: Sendable {
         if needsQueue, newOnDisk.isEmpty { return .duplicate }
 
         var newEverywhere = newOnDisk
-        // Offer the push even if no subscriber queues it, so that it appears in the list of recent events.
+        // Offering a push also adds it to the list of recent events, so do this even if no subscriber queues it.
         if let queue {
             newEverywhere = await offerFirstTime(newOnDisk, of: arrival, to: queue)
         }

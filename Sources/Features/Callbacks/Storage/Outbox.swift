@@ -38,6 +38,8 @@ struct Outbox: Sendable {
         var damagedAt: Date?
     }
 
+    /// How long receipts are kept.
+    ///
     /// WeChat Shop (微信小店) retries a push for more than 3.5 hours, and we accept timestamps up to 4 hours old.
     private static let receiptTTL = Duration.seconds(5 * 3600)
     private static let receiptBytes = 128

@@ -181,7 +181,7 @@ package final class SharedQueue: Sendable {
 
     /// Records delivery results.
     ///
-    /// A delivered event always gets a receipt if it was queued. Otherwise it gets one only if the budget allows.
+    /// Delivered events that were queued always get a receipt. The rest get one only if the budget allows.
     func settle(_ settlements: [Settlement]) async throws(StoreError) {
         let arguments = settlements.flatMap { settlement in
             switch settlement {

@@ -3,7 +3,7 @@ import HTTPServer
 import KeeperCore
 import TokenAPI
 
-/// The search, sort order and page requested from `GET /status`.
+/// The search text, sort order and page requested from `GET /status`.
 struct CredentialSelection {
     struct Page {
         let credentials: [CredentialStatus]

@@ -17,6 +17,8 @@ struct Call {
         case keyless(WeChatPath.Server)
     }
 
+    /// The request headers to forward.
+    ///
     /// `Accept-Encoding` is left out, because we could not read the errcode of a compressed response.
     private static let passedHeaders: Set = ["content-type", "content-encoding", "accept", "range", "user-agent"]
     /// The prefix of the headers that carry the signature of a Mini Program API call.

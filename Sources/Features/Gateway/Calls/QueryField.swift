@@ -83,7 +83,7 @@ extension [QueryField] {
     /// Returns the fields that are safe to send to WeChat, and logs a warning if any were dropped.
     ///
     /// SDKs send their secret or token (in fact a key or a pass) under many names, even to paths that do not need it.
-    /// So we drop such a field instead of rejecting the call.
+    /// We therefore drop these fields instead of rejecting the call.
     func safeForWeChat(client: String?, directory: Directory, log: RequestLog) -> [QueryField] {
         let safe = filter { !$0.isDebugFlag && !$0.containsCredential(knownTo: directory) }
         if safe.count < count {

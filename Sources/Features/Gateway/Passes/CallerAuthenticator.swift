@@ -94,7 +94,8 @@ package struct CallerAuthenticator: Sendable {
     /// Whether a browser may have added the Basic credentials automatically.
     ///
     /// Once an operator has logged in to the console, the browser adds them to requests from any site, and over plain
-    /// HTTP no header reliably identifies that site. Browsers also keep a password that the console has rejected.
+    /// HTTP no header reliably identifies that site. Browsers resend even a rejected password, so this also affects
+    /// clients without console access.
     private func mayBeBrowser(_ request: Request, of client: Client) -> Bool {
         let mayUseConsole = client.can(.observe) || client.can(.operate)
         let hasBrowserUserAgent = request.headers[.userAgent]?.hasPrefix("Mozilla/") == true

@@ -15,7 +15,9 @@ package struct PassIssuer: Sendable {
     package static let advertisedLifetimeSeconds = 7200
     /// The real lifetime, which allows five more minutes for clock skew between nodes.
     static let lifetimeSeconds = advertisedLifetimeSeconds + 300
-    /// Leaves out the cluster's name, so that passes stay valid when a single node becomes a cluster.
+    /// The key derivation label.
+    ///
+    /// It omits the cluster name, so that passes stay valid when a single node becomes a cluster.
     static let purpose = "passes"
 
     private let keyring: Keyring

@@ -44,7 +44,7 @@ extension Spool {
         private let descriptor: CInt
         private let reservedBytes = Atomic(0)
 
-        /// Creates an empty file in the spool's folder, or throws if that fails.
+        /// Creates an empty file in the spool's directory, or throws if that fails.
         init(in spool: Spool) async throws(Message) {
             let descriptor = try? await NIOThreadPool.singleton.runIfActive { Self.openUnlinkedFile(in: spool.folder) }
             guard let descriptor else { throw spool.diskFailure }

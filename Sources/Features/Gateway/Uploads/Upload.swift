@@ -44,7 +44,7 @@ final class Upload {
         spool = nil
     }
 
-    /// Prepares to read the request's body, and sends `100 Continue` if the caller expects it.
+    /// Prepares to read the request body, and sends `100 Continue` if the caller expects it.
     ///
     /// Only the body of a POST is forwarded, because some clients repeat the parameters of a GET in its body, key
     /// included. If `spool` is nil, no copy is kept.

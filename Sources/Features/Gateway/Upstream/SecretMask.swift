@@ -3,9 +3,9 @@ import Basics
 /// Masks any part of an AppSecret in WeChat's response to a login.
 ///
 /// Matching ignores case and includes the percent-encoded form. An AppSecret is short and never expires, so even a
-/// fragment is sensitive, and a login response is small enough to search for all fragments. `String.redacting` masks
-/// even shorter runs, but it is used for logs, where a false match is harmless. Here a false match would corrupt a
-/// user's openid or session key. See `TokenMask` for why a simpler check is enough for tokens.
+/// fragment is sensitive, and a login response is small enough that we can afford to check for every fragment.
+/// `String.redacting` masks even shorter runs, but only in logs, where a false match is harmless. Here a false
+/// match would corrupt a user's openid or session key. See `TokenMask` for why a simpler check is enough for tokens.
 struct SecretMask {
     /// Short enough to catch a truncated secret, and too long to appear in an openid by chance.
     private static let runLength = 8

@@ -8,6 +8,8 @@ import KeeperCore
 /// cheap and avoid false matches. Matching a prefix is enough, because a token is useless without its first bytes,
 /// expires in two hours, and never needs percent-encoding.
 struct TokenMask {
+    /// The minimum prefix length to mask.
+    ///
     /// A shorter prefix of the token reveals nothing, and could appear in a file by chance.
     private static let minMatchLength = 16
 

@@ -24,7 +24,7 @@ final class Upstream: Sendable {
     ///
     /// WeChat's error responses are much smaller than this.
     private static let peekBytes = 64 << 10
-    /// The time beyond `timeout` that a call may take as long as data keeps flowing.
+    /// How long a call may run past `timeout`, provided that data keeps flowing.
     private static let maxTransferTime = Duration.seconds(600)
 
     let counter = CallCounter()

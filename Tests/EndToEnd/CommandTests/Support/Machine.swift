@@ -32,7 +32,7 @@ struct Machine {
         ["HOME": sandbox.path, "WXKEEPER_WECHAT_BASE_URL": wechat.url, "WXKEEPER_URL": "http://\(address)"]
     }
 
-    /// Runs a shell command in the home folder.
+    /// Runs a shell command in the home directory.
     @discardableResult
     func run(_ command: String) async throws -> ProcessResult {
         try await ProcessResult(running: "sh", ["-c", command], environment: environment, in: sandbox.path)

@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test func `Basic authentication requires the client's id as the user name`() async throws {
+    @Test func `Basic authentication requires the client ID as the user name`() async throws {
         try await TestServer.with { node in
             let accepted = try await node.get("/token", headers: [basicAuthorization("shop", "shop-key")])
             #expect(accepted.status == 200)

@@ -81,7 +81,7 @@ import Testing
         }
     }
 
-    @Test func `a client's new connection evicts its oldest`() async throws {
+    @Test func `a client's new connection evicts its oldest one`() async throws {
         try await TestServer.with(limits: .connections(4)) { node in
             var connections: [TestConnection] = []
             for _ in 0..<20 {

@@ -38,7 +38,7 @@ export function chartLegend() {
   );
 }
 
-/** Rounds up to an even round number, so that the middle grid line has an integer label. */
+/** Rounds up to a "nice" even number, so that the middle grid line has an integer label. */
 function axisMaximum(value) {
   const magnitude = 10 ** Math.floor(Math.log10(Math.max(value, 1)));
   return [2, 4, 6, 8, 10].map(step => step * magnitude).find(limit => limit >= value);

@@ -28,7 +28,7 @@ export function readOnlyNote() {
     ));
   }
   return element("p.aside", t(
-    "This node cannot accept changes right now. It needs a writable node.state folder and, in a cluster, Redis.",
+    "This node cannot accept changes right now. It needs a writable node.state directory and, in a cluster, Redis.",
     "本节点暂时无法修改配置：node.state 目录必须可写，集群模式下还要能连上 Redis。",
   ));
 }

@@ -15,7 +15,7 @@ const USAGE_DAYS = 30;
 const USAGE_ROWS = 1000;
 export const USAGE_MAX_AGE_MS = 5000;
 
-/** A node serves these from memory, so they do not count against WeChat's quotas. */
+/** The paths that a node serves from memory. They do not count against WeChat's quotas. */
 const READ_PATHS = new Set([
   "/token", "/token/refresh", "/ticket", "/jssdk/config", "/card/signature",
   "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken",
@@ -79,7 +79,7 @@ function rowsByPath(rows) {
   return paths.flatMap(({ members, total }) => members.map((row, index) => ({ ...row, total, isFirst: index === 0 })));
 }
 
-/** Successful calls show which client used up a quota. The total would include the retries of rejected calls. */
+/** Counts only successful calls, so that rejected retries don't hide who used up the quota. */
 function successes(row) {
   return row.calls - row.failed;
 }
@@ -94,7 +94,7 @@ function quotaProblem(row) {
   return isToday && problemsAbout(row.appid, "quota-exceeded").find(problem => problem.subject === row.path);
 }
 
-/** A node stores a few thousand rows per day, and counts the rest under "other". */
+/** Whether this is the "other" row, which counts everything beyond the daily limit of a few thousand rows. */
 function isRemainder(row) {
   return row.path === "other";
 }
@@ -111,7 +111,7 @@ function repeatedPathCell(row) {
 function pathBadge(row) {
   const problem = quotaProblem(row);
   if (problem) return badge(problem.level, quotaState(problem));
-  return isRead(row) && badge("", t("Read, no quota", "读取，不占额度"));
+  return isRead(row) && badge("", t("Cached, uses no quota", "读取，不占额度"));
 }
 
 export function usageClientCell(row) {

@@ -6,7 +6,7 @@ import { t } from "../Parts/language.js";
 import { now } from "../Parts/requests.js";
 import { badge, code, small, table } from "../Parts/widgets.js";
 
-/** Programs may share an address, so it counts as migrated only after using just the new key for this long. */
+/** How long an address must use only the new key to count as migrated. Several programs may share an address. */
 const MIGRATED_AFTER_MS = MINUTE_MS;
 
 export function hasValidKey(client) {
