@@ -5,7 +5,7 @@ package import KeeperCore
 /// See `docs/keys.md` for the keys.
 ///
 /// The `Settings` directory has the plain values that other modules use. The `Sections` directory reads each of them
-/// from the file and the environment, using the helpers in `Reading`.
+/// from the file and the environment, using the helpers in `Reading`. `Callbacks` has both for that feature.
 package struct Configuration: Sendable {
     /// Nil for a single node without Redis.
     package var cluster: ClusterSettings?
