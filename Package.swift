@@ -128,6 +128,7 @@ let package = Package(
             name: "KeeperConfiguration",
             dependencies: [
                 "Basics", "Certificates", "CLibYAML", "KeeperCore", "Localization", "RedisClient", .logging,
+                .systemPackage,
             ],
             path: "Sources/Platform/KeeperConfiguration",
             swiftSettings: settings
@@ -136,7 +137,7 @@ let package = Package(
             name: "Storage",
             dependencies: [
                 "Basics", "Certificates", "KeeperCore", "Localization", "RedisClient", "Threads", .grdb, .nioCore,
-                .nioPosix,
+                .nioPosix, .systemPackage,
             ],
             path: "Sources/Platform/Storage",
             swiftSettings: settings

@@ -15,7 +15,7 @@ extension ConfigNode {
         do {
             file = try SmallFile(path: path, limit: maxBytes)
         } catch {
-            reject(found: .unreadableFile(reason: error.description), allowed: .readableFile)
+            reject(found: .unreadableFile(reason: "\(error)"), allowed: .readableFile)
             return nil
         }
 

@@ -67,7 +67,7 @@ final class Reader {
         do {
             return try SmallFile(path: path, limit: maxFileBytes)
         } catch {
-            let problem = Problem(.unreadableConfiguration(reason: error.description), source: path)
+            let problem = Problem(.unreadableConfiguration(reason: "\(error)"), source: path)
             throw ConfigurationError(problems: [problem])
         }
     }

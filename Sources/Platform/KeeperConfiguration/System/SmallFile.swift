@@ -1,21 +1,9 @@
 import Basics
 import Glibc
+import SystemPackage
 
 /// The contents of a file of bounded size.
 package struct SmallFile {
-    /// An error reading a file.
-    ///
-    /// It omits the path, in case the operator entered a secret there by mistake.
-    package struct Failure: Error, CustomStringConvertible {
-        /// The system's error text, such as "Permission denied".
-        package let description: String
-
-        fileprivate init(code: Int32) {
-            // SAFETY: strerror(3) returns a C string for every code, and it is copied at once.
-            description = unsafe String(cString: strerror(code))
-        }
-    }
-
     let path: String
     let bytes: [UInt8]
     /// Whether the file is world-readable.
@@ -26,44 +14,32 @@ package struct SmallFile {
         String(utf8: bytes.withoutByteOrderMark).trimmed
     }
 
-    /// Reads a file or a pipe, and throws if it has more than `limit` bytes.
-    package init(path: String, limit: Int = 4096) throws(Failure) {
-        // Without O_NONBLOCK, opening a named pipe would block until it has a writer.
-        // SAFETY: Swift passes the path as a C string that lives for the call.
-        let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-        guard descriptor >= 0 else { throw Failure(code: errno) }
-        defer { close(descriptor) }
+    /// Reads a file or a pipe of at most `limit` bytes.
+    ///
+    /// - Throws: An `Errno`. Its text omits the path, which matters if the operator entered a secret there by mistake.
+    package init(path: String, limit: Int = 4096) throws {
+        // Without `nonBlocking`, opening a named pipe would block until it has a writer.
+        let file = try FileDescriptor.open(FilePath(path), .readOnly, options: [.closeOnExec, .nonBlocking])
+        defer { try? file.close() }
 
         // Switch back to blocking reads, because a pipe's writer may be slow.
-        _ = fcntl(descriptor, F_SETFL, 0)
+        _ = fcntl(file.rawValue, F_SETFL, 0)
 
         self.path = path
-        isPublic = Self.isPublic(descriptor)
-        bytes = try Self.readToEnd(descriptor, limit: limit)
+        isPublic = try file.stat().permissions.contains(.otherRead)
+        bytes = try Self.readToEnd(file, limit: limit)
     }
 
-    private static func isPublic(_ descriptor: Int32) -> Bool {
-        var status = stat()
-        // SAFETY: fstat(2) writes one `stat`, and keeps no pointer to it.
-        guard unsafe fstat(descriptor, &status) == 0 else { return false }
-        return status.st_mode & S_IROTH != 0
-    }
-
-    private static func readToEnd(_ descriptor: Int32, limit: Int) throws(Failure) -> [UInt8] {
+    private static func readToEnd(_ file: FileDescriptor, limit: Int) throws -> [UInt8] {
         var bytes: [UInt8] = []
         var buffer = [UInt8](repeating: 0, count: 4096)
         while bytes.count <= limit {
-            // SAFETY: read(2) writes at most `buffer.count` bytes.
-            let count = unsafe read(descriptor, &buffer, buffer.count)
-            if count > 0 {
-                bytes += buffer.prefix(count)
-            } else if count == 0 {
-                return bytes
-            } else if errno != EINTR {
-                throw Failure(code: errno)
-            }
+            // SAFETY: `read` stays within the buffer and does not retain it.
+            let count = try unsafe buffer.withUnsafeMutableBytes { try unsafe file.read(into: $0) }
+            if count == 0 { return bytes }
+            bytes += buffer.prefix(count)
         }
-        throw Failure(code: EFBIG)
+        throw Errno.fileTooLarge
     }
 }
 

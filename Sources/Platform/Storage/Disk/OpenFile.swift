@@ -1,6 +1,7 @@
 package import FoundationEssentials
 import Glibc
 package import KeeperCore
+import SystemPackage
 
 /// A file descriptor wrapper for locking and durable writes, which `FileManager` does not support.
 ///
@@ -60,7 +61,12 @@ package struct OpenFile: ~Copyable {
         defer { unsafe unlink(temporaryPath) }
 
         let temporary = try OpenFile(temporaryPath, flags: O_WRONLY | O_CREAT | O_EXCL)
-        guard temporary.writeAll(bytes), temporary.sync() else { throw .file(path) }
+        do {
+            try FileDescriptor(rawValue: temporary.descriptor).writeAll(bytes)
+        } catch {
+            throw .file(path, code: (error as? Errno)?.rawValue ?? EIO)
+        }
+        guard temporary.sync() else { throw .file(path) }
 
         // SAFETY: C reads the paths only during the call.
         guard unsafe rename(temporaryPath, path) == 0 else { throw .file(path) }
@@ -68,18 +74,6 @@ package struct OpenFile: ~Copyable {
         // The rename survives a power failure only after the directory is synced. Some file systems do not support
         // that.
         _ = try? OpenFile(directory, flags: O_RDONLY).sync()
-    }
-
-    /// Returns false on failure, with the reason in `errno`.
-    private func writeAll(_ bytes: Data) -> Bool {
-        var rest = bytes
-        while !rest.isEmpty {
-            // SAFETY: C reads at most `count` bytes, and only during the call.
-            let written = unsafe rest.withUnsafeBytes { unsafe write(descriptor, $0.baseAddress, $0.count) }
-            guard written > 0 else { return false }
-            rest = rest.dropFirst(written)
-        }
-        return true
     }
 
     /// Returns false on failure, with the reason in `errno`.

@@ -36,7 +36,7 @@ struct JoiningNodeSetup {
         do {
             return try SmallFile(path: path, limit: Self.maxFileBytes).text
         } catch {
-            throw CommandError(.configuration, CommandPhrase.cannotReadSecret(source: path, reason: error.description))
+            throw CommandError(.configuration, CommandPhrase.cannotReadSecret(source: path, reason: "\(error)"))
         }
     }
 
