@@ -94,8 +94,10 @@ struct CurlClientTests {
     @Test func `an idle connection is closed to make room at the limit`() async throws {
         func isConnected(to server: SimulatorServer) async throws -> Bool {
             // Each line has the local address, the remote one and the state, where 01 means established.
+            // Match 127.0.0.1 too, because other tests use the same port numbers on other loopback addresses.
             let port = String(server.port, radix: 16, uppercase: true)
-            return try await ProcessResult(running: "grep", ["\(port) 01 ", "/proc/net/tcp"]).output.contains(port)
+            let pattern = "0100007F:0*\(port) 01 "
+            return try await ProcessResult(running: "grep", [pattern, "/proc/net/tcp"]).output.contains(port)
         }
         try await SimulatorServer.run(apps: apps) { first in
             try await SimulatorServer.run(apps: apps) { second in
@@ -106,7 +108,10 @@ struct CurlClientTests {
                 second.arm(SimulatedFault(.hang))
                 let stream = try await client.open(makeRequest(to: second.url), before: farDeadline)
 
-                #expect(try await !isConnected(to: first))
+                // A child process that another test is starting holds a copy of the socket until it calls `exec`.
+                try await eventually("the idle connection is closed", within: .seconds(30)) {
+                    try await !isConnected(to: first)
+                }
                 extendLifetime(stream)
             }
         }
