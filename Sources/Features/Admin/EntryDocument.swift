@@ -70,6 +70,6 @@ struct EntryDocument: Encodable {
 
     private static func isListOfKeyDocuments(_ value: JSONValue) -> Bool {
         guard let items = value.items else { return false }
-        return items.allSatisfy { $0.members["id"] != nil }
+        return items.allSatisfy { $0.members["id"] != nil && $0.members["state"] != nil }
     }
 }

@@ -16,8 +16,11 @@ extension [String] {
 }
 
 extension String {
+    /// More than any setting has, and few enough that nesting them cannot overflow the stack.
+    private static let maxDots = 8
+
     /// The components of a dotted key such as `limits.reads`.
     var splitAtDots: [String] {
-        split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+        split(separator: ".", maxSplits: Self.maxDots, omittingEmptySubsequences: false).map(String.init)
     }
 }

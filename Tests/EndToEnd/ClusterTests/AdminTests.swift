@@ -143,7 +143,7 @@ import WeChatSimulator
                 #expect(response.status == 200, "\(response.text)")
                 #expect(response[entry.key] == setting)
             }
-            for ownKey in [#"{"key":"my-very-own-key-0123"}"#, #"{"keys":[{"value":"my-very-own-key-0123"}]}"#] {
+            for ownKey in [#"{"key":"my-very-own-key-0123"}"#, #"{"keys":[{"id":"a","value":"my-very-own-key"}]}"#] {
                 #expect(try await admin.send("PUT", "/admin/clients/shop", json: ownKey).status == 400)
             }
         }

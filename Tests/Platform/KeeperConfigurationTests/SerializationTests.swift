@@ -96,7 +96,7 @@ import Testing
 
     @Test(arguments: ["http://10.0.0.1/wx", "http://10.0.0.1/wx?k=SECRET"])
     func `an edited subscriber keeps its secrets`(url: String) throws {
-        let subscriber = try subscriber(after: #"{"id": "a", "url": "\#(url)", "types": ["image"]}"#)
+        let subscriber = try subscriber(after: #"{"id": "a", "url": "\#(url)", "client": null, "types": ["image"]}"#)
 
         #expect(subscriber.types == ["image"])
         #expect(subscriber.url?.query == "k=SECRET")

@@ -24,11 +24,13 @@ extension Subscriber {
         in settings: [String: JSONValue],
         from previous: [String: JSONValue]
     ) -> [String: JSONValue] {
-        let previousURL = previous["url"]?.string.flatMap { try? HTTPURL($0) }
-        let shownURL = previousURL.map { JSONValue.text($0.description) }
-        let shownClient = previous["client"]?.string.map(JSONValue.text)
-        let hasSameURL = settings["url"] == shownURL || settings["url"] == previous["url"]
-        let hasSameDestination = hasSameURL && settings["client"] == shownClient
+        let url = settings["url"] ?? .null
+        let client = settings["client"] ?? .null
+        let storedURL = previous["url"] ?? .null
+        let storedClient = previous["client"] ?? .null
+        let shownURL = storedURL.string.flatMap { try? JSONValue.text(HTTPURL($0).description) }
+
+        let hasSameDestination = (url == storedURL || url == shownURL) && client == storedClient
         let specifiesKey = settings["token"] != nil || settings["aes-key"] != nil
         guard hasSameDestination, !specifiesKey else { return settings }
 
