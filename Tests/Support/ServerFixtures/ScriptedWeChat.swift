@@ -60,6 +60,7 @@ final class ScriptedWeChat: ChannelInboundHandler, Sendable {
         let response = ByteBuffer(string: script(target))
         let released = gate.withLock { $0?.futureResult } ?? channel.eventLoop.makeSucceededVoidFuture()
         let sent = released.flatMap { channel.writeAndFlush(response) }
-        sent.whenComplete { _ in channel.close(promise: nil) }
+        // The request body may still be unread, in which case a full close would reset the connection.
+        sent.whenComplete { _ in channel.close(mode: .output, promise: nil) }
     }
 }
