@@ -114,3 +114,12 @@ package protocol NodeAPI: Sendable {
     /// Waits up to two seconds for this node to apply another node's change, and returns whether it did.
     func catchUp(with header: RegistryEntry.Header) async -> Bool
 }
+
+extension NodeAPI {
+    /// The members that are not running, sorted by name. Empty on a single node.
+    ///
+    /// While the store is unavailable, this is what the node last knew.
+    package var absentMembers: [NodeName] {
+        state.members.filter(\.isMissing).map(\.member.name)
+    }
+}
