@@ -133,6 +133,22 @@ struct SDKTests {
         .node: ["fetch"],
     ]
 
+    @Test func wechatpyReplacesAnInvalidPassOnce() async throws {
+        var plan = ClusterPlan()
+        plan.nodes = 1
+        plan.apps = [LabApp("wxshop")]
+
+        try await Cluster.with(plan) { cluster in
+            let url = try await cluster.leader().http.url
+            let environment = ["URL": url, "KEY": plan.callerKey, "APPID": "wxshop", "PYTHONPATH": SDKPaths.examples]
+            let script = SDKPaths.programs + "/invalid_pass.py"
+            try await ProcessResult(running: SDKPaths.python, ["-B", script], environment: environment).checked()
+
+            #expect(cluster.wechat.calls.count { $0.endpoint == .message } == 1)
+            #expect(cluster.wechat.calls.count { $0.endpoint == .upload } == 1)
+        }
+    }
+
     @Test func noMessageFailsBehindHAProxyWhenTheLeaderStops() async throws {
         try await sendMessages { cluster, _ in
             try await cluster.leader().stop()
