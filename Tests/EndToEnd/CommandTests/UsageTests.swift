@@ -33,6 +33,14 @@ import Testing
         }
     }
 
+    @Test func aGeneratedKeyIsAsLongAsAnAppSecret() async throws {
+        try await Machine.with { machine in
+            let paragraphs = try await machine.run("wxkeeper keygen").checked().split(separator: "\n\n")
+
+            #expect(paragraphs.first { $0.hasPrefix("wxk_") }?.count == 32)
+        }
+    }
+
     @Test func keygenPrintsAKeyAndAnEntryThatWorkTogether() async throws {
         try await Machine.with { machine in
             let paragraphs = try await machine.run("wxkeeper keygen --id shop").checked().split(separator: "\n\n")

@@ -29,7 +29,7 @@ import Testing
                 "x=1;secret=\(otherKey)",
                 "x=Bearer+\(otherKey)",
                 "x=%252Fa%253Fk%253D\(otherKey)",
-                "x=wxk_" + Crypto.randomBytes(32).base64URL,
+                "x=wxk_" + Crypto.randomBytes(21).base64URL,
                 "component_access_token=\(pass)",
                 "x=%2Fa%3Ftoken%3D\(pass)",
                 "debug=1",
