@@ -148,6 +148,20 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: ["If-Range", "If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since"])
+    func `a conditional download passes its condition to WeChat`(header: String) async throws {
+        let notModified: ScriptedWeChat.Script = { _ in "HTTP/1.1 304 Not Modified\r\nContent-Length: 9\r\n\r\n" }
+        try await TestServer.withScriptedWeChat(responding: notModified) { node, wechat in
+            var request = try node.curlRequest("/cgi-bin/media/get?media_id=1")
+            request.headers[header] = "v1"
+
+            let response = try await CurlClient.shared.send(request, timeout: .seconds(60))
+
+            #expect(wechat.receivedText.contains("\(header): v1"))
+            #expect(response.status == 304)
+        }
+    }
+
     @Test func `a slow reader applies backpressure, and disconnecting cancels the call`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             let request = try node.curlRequest("/cgi-bin/media/get?media_id=150000000")

@@ -20,7 +20,10 @@ struct Call {
     /// The request headers to forward.
     ///
     /// `Accept-Encoding` is left out, because we could not read the errcode of a compressed response.
-    private static let passedHeaders: Set = ["content-type", "content-encoding", "accept", "range", "user-agent"]
+    private static let passedHeaders: Set = [
+        "content-type", "content-encoding", "accept", "accept-language", "user-agent",
+        "range", "if-range", "if-match", "if-none-match", "if-modified-since", "if-unmodified-since",
+    ]
     /// The prefix of the headers that carry the signature of a Mini Program API call.
     private static let passedHeaderPrefix = "wechatmp-"
 

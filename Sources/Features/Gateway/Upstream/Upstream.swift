@@ -71,7 +71,8 @@ final class Upstream: Sendable {
         token: Token?
     ) -> PartialResponse {
         let reply = response.body.count <= Self.peekBytes ? WeChatReply(relayed: response) : nil
-        counter.count(call, as: response.status < 300 ? .errcode(reply?.errcode ?? 0) : .httpError(response.status))
+        let isSuccess = response.status < 300 || response.status == HTTPResponse.Status.notModified.code
+        counter.count(call, as: isSuccess ? .errcode(reply?.errcode ?? 0) : .httpError(response.status))
         call.requester.attribution.update { details in
             details.errcode = reply?.errcode ?? 0
             details.rid = reply?.requestID
