@@ -62,7 +62,7 @@ extension CommandError {
 
     private init(fetch failure: FetchFailure) {
         let status: Status = failure.contact == .failed ? .unreachable : .failed
-        self.init(status, translated: failure.message.sentence(in: .user))
+        self.init(status, translated: failure.message.addingRequestID(of: failure).sentence(in: .user))
     }
 
     private init(store error: StoreError) {

@@ -15,11 +15,11 @@ import WeChatAPI
         return FetchFailure(rejectedWith: error)
     }
 
-    @Test func `a WeChat error ends with its errcode and rid`() {
+    @Test func `a WeChat error ends with its errcode, without its rid`() {
         let message = quotaExhausted.message
 
-        #expect(message.text(in: .english).hasSuffix("used up (errcode 45009, rid 6500aaaa-1111bbbb-2222cccc)"))
-        #expect(message.text(in: .chinese).hasSuffix("已用完（errcode 45009, rid 6500aaaa-1111bbbb-2222cccc）"))
+        #expect(message.text(in: .english).hasSuffix("used up (errcode 45009)"))
+        #expect(message.text(in: .chinese).hasSuffix("已用完（errcode 45009）"))
     }
 
     @Test func `a message inherits the advice and the errcode of its cause`() {

@@ -75,6 +75,27 @@ import WeChatSimulator
         }
     }
 
+    @Test func onlyOperatorsSeeTheRequestIDOfAFailedFetch() async throws {
+        try await Machine.with { machine in
+            machine.wechat.put(SimulatedApp(id: appid, secret: "another-secret"))
+            let clients = """
+                clients:
+                  - { id: ops, key: { value: \(clientKey)-ops }, apps: all, can: [observe, operate] }
+                  - { id: shop, key: { value: \(clientKey) }, apps: all, can: [read, call, observe] }
+                """
+            try machine.configure(clients)
+            try await machine.start().waitFor(", rid ")
+            try await machine.waitUntil("WXKEEPER_KEY=\(clientKey)-ops wxkeeper history", prints: ", rid ")
+
+            for path in ["/token", "/cgi-bin/menu/get", "/status", "/history"] {
+                let curl = "curl -s -H 'Authorization: Bearer \(clientKey)' \(machine.address)\(path)"
+                let response = try await machine.run(curl).output
+                #expect(response.contains("40125"), "\(path)")
+                #expect(!response.contains(" rid "), "\(path)")
+            }
+        }
+    }
+
     @Test func alarmTestWithAConfigurationFileWorksWithoutANode() async throws {
         try await Machine.with { machine in
             let command = "wxkeeper alarm test --config a.yaml"

@@ -158,9 +158,10 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
 
     @Test func `a rejection includes the errcode and the request id`() async throws {
         let errmsg = "invalid appsecret, rid: 6500aaaa-1111bbbb-2222cccc"
-        let text = try await rejection(errcode: 40125, errmsg: errmsg).failure.message.text()
+        let failure = try await rejection(errcode: 40125, errmsg: errmsg).failure
+        let text = failure.message.addingRequestID(of: failure).text()
 
-        #expect(text.contains("40125, rid 6500aaaa-1111bbbb-2222cccc"))
+        #expect(text.contains("40125), rid 6500aaaa-1111bbbb-2222cccc"))
     }
 
     @Test func `an unknown errcode quotes WeChat's errmsg with the secret redacted`() async throws {

@@ -37,6 +37,9 @@ package struct WeChatError: Hashable, Codable, Sendable {
     /// The app that the call was for, or nil if the error covers several apps.
     package var app: AppID?
     /// WeChat's `rid`, which can be looked up in WeChat's console for a week.
+    ///
+    /// Show it only to operators. With a token, anyone can ask `/cgi-bin/openapi/rid/get` for the failed request, and a
+    /// fetch contains the AppSecret.
     package var requestID: Excerpt?
     /// The IP address that WeChat saw, if it rejected the address.
     package var address: Excerpt?

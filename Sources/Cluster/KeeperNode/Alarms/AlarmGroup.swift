@@ -27,14 +27,13 @@ struct AlarmGroup {
 
     var credentialIDs: [CredentialID] { alarms.compactMap(\.credentialID) }
 
-    /// The first alarm, with its app and rid removed if the group has other alarms.
+    /// The first alarm, with its app removed if the group has other alarms.
     ///
     /// The advice would otherwise tell the operator to refresh only that app.
     var representative: ClusterAlarm {
         let first = alarms[0]
         guard alarms.count > 1, var error = first.failure?.weChatError else { return first }
         error.app = nil
-        error.requestID = nil
         return first.replacingFailure(with: FetchFailure(rejectedWith: error))
     }
 

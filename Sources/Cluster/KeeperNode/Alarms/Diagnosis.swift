@@ -130,14 +130,10 @@ extension ClusterAlarm {
         }
     }
 
-    /// The alarm without WeChat's rid and libcurl's error text, which would clutter the summary.
+    /// The alarm without libcurl's error text, which would clutter the summary.
     ///
-    /// The history has both.
+    /// The history has it.
     fileprivate var withoutCallDetails: ClusterAlarm {
-        if var error = failure?.weChatError {
-            error.requestID = nil
-            return replacingFailure(with: FetchFailure(rejectedWith: error))
-        }
         if case .unreachable = failure?.reason {
             return replacingFailure(with: FetchFailure(.unreachable(detail: nil)))
         }

@@ -3,6 +3,12 @@ package import Localization
 import WeChatAPI
 
 extension HistoryEvent {
+    /// Like `message`, but with the rid of a failed fetch.
+    package var operatorMessage: Message {
+        guard case .fetchFailed(_, _, let failure, _) = self else { return message }
+        return message.addingRequestID(of: failure)
+    }
+
     /// What happened.
     package var message: Message {
         switch self {

@@ -115,7 +115,7 @@ final class Reporter: Sendable {
         metadata["lease.epoch"] = entry.epoch.map { "\($0)" }
         metadata["wechat.errcode"] = entry.errcode.map { "\($0)" }
         metadata["token.fingerprint"] = entry.fingerprint.map { "\($0)" }
-        logger.log(entry.event.message, metadata: metadata)
+        logger.log(entry.event.operatorMessage, metadata: metadata)
     }
 
     private func message(about error: StoreError) -> Message {

@@ -24,12 +24,13 @@ package struct HistoryDocument: Codable, Sendable {
         package var errcode: Int?
         package var tookMs: Int64?
 
-        init(_ entry: HistoryEntry, in language: Language, appName: (CredentialID) -> String?) {
+        init(_ entry: HistoryEntry, in language: Language, forOperator: Bool, appName: (CredentialID) -> String?) {
+            let message = forOperator ? entry.event.operatorMessage : entry.event.message
             atMs = entry.atMs
             node = entry.node
             type = entry.kind
             outcome = entry.outcome
-            summary = entry.event.message.text(in: language)
+            summary = message.text(in: language)
             reason = entry.event.reason?.text(in: language)
             client = entry.client
             appid = entry.app?.description
@@ -41,9 +42,9 @@ package struct HistoryDocument: Codable, Sendable {
         }
     }
 
-    init(_ history: History, in language: Language, appName: (CredentialID) -> String?) {
-        terms = history.terms.map { Entry($0, in: language, appName: appName) }
-        rotations = history.rotations.map { Entry($0, in: language, appName: appName) }
-        changes = history.changes.map { Entry($0, in: language, appName: appName) }
+    init(_ history: History, in language: Language, forOperator: Bool, appName: (CredentialID) -> String?) {
+        terms = history.terms.map { Entry($0, in: language, forOperator: forOperator, appName: appName) }
+        rotations = history.rotations.map { Entry($0, in: language, forOperator: forOperator, appName: appName) }
+        changes = history.changes.map { Entry($0, in: language, forOperator: forOperator, appName: appName) }
     }
 }

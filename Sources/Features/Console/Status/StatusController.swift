@@ -47,6 +47,7 @@ struct StatusController: Sendable {
         let app = context.query["appid"].map { AppID($0.printable(limit: Self.maxAppIDLength)) }
         let slot = try renderQueue.admit(context)
         let directory = context.requester.directory
+        let isOperator = try context.requireClient().can(.operate)
 
         let history: History
         do {
@@ -55,7 +56,14 @@ struct StatusController: Sendable {
             throw APIError(.serviceUnavailable, .historyUnreadable(cause: error.message))
         }
         return await renderQueue.render(in: slot) {
-            Response(json: HistoryDocument(history, in: request.language, appName: directory.appName))
+            Response(
+                json: HistoryDocument(
+                    history,
+                    in: request.language,
+                    forOperator: isOperator,
+                    appName: directory.appName
+                )
+            )
         }
     }
 }

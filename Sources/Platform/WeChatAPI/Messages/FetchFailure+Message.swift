@@ -2,6 +2,18 @@ package import KeeperCore
 package import Localization
 import Storage
 
+extension Message {
+    /// Returns the message with the failure's rid appended, if it has one.
+    ///
+    /// The result is for operators only. See `WeChatError.requestID`.
+    package func addingRequestID(of failure: FetchFailure?) -> Message {
+        guard let id = failure?.weChatError?.requestID else { return self }
+        var message = self
+        message.summary = Localized(en: "\(summary), rid \(id)", zh: "\(summary)，rid \(id)")
+        return message
+    }
+}
+
 extension FetchFailure {
     package var message: Message {
         switch reason {

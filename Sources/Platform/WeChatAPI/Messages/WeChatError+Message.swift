@@ -2,12 +2,12 @@ import KeeperCore
 import Localization
 
 extension WeChatError {
-    /// The summary ends with the errcode and the rid, which WeChat's documentation and console ask for.
+    /// The summary ends with the errcode. It omits the `requestID`, because clients see this message.
     var message: Message {
         var message = explanation
         message.summary = Localized(
-            en: "\(message.summary) (errcode \(errcode)\(optional: requestID, prefix: ", rid "))",
-            zh: "\(message.summary)（errcode \(errcode)\(optional: requestID, prefix: ", rid ")）"
+            en: "\(message.summary) (errcode \(errcode))",
+            zh: "\(message.summary)（errcode \(errcode)）"
         )
         message.errcode = errcode
         return message
