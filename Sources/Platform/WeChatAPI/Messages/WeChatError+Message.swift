@@ -2,7 +2,9 @@ import KeeperCore
 import Localization
 
 extension WeChatError {
-    /// The summary ends with the errcode. It omits the `requestID`, because clients see this message.
+    /// The summary ends with the errcode.
+    ///
+    /// It omits the `requestID`, because clients see this message.
     var message: Message {
         var message = explanation
         message.summary = Localized(
