@@ -636,7 +636,7 @@ paths:
       summary: Exchange a key with the `observe` permission for a console session cookie
       description: |
         The cookie is valid on every node for 12 hours, or until its key expires or is revoked. It cannot be used to
-        read tokens or call WeChat.
+        read tokens or call WeChat. It is accepted only with the response's `proof` in an `X-Wxkeeper-Session` header.
       tags: [session]
       security: []
       requestBody:
@@ -647,7 +647,9 @@ paths:
       responses:
         "200":
           description: The cookie is in `Set-Cookie`.
-          content: { application/json: { schema: { type: object, properties: { client: { type: string } } } } }
+          content:
+            application/json:
+              schema: { type: object, properties: { client: { type: string }, proof: { type: string } } }
         default: { $ref: "#/components/responses/Failure" }
   /logout:
     post:
@@ -984,6 +986,18 @@ components:
         version: { type: string, description: "Like `changed_by` and `changed_at`, absent if `source` is `file`." }
         changed_by: { type: string }
         changed_at: { type: string, format: date-time }
+        subscriptions:
+          type: array
+          description: For an app with callbacks, where its events go and which admin chose that.
+          items:
+            type: object
+            required: [id, destination, blocked]
+            properties:
+              id: { type: string }
+              destination: { type: string, description: "A URL without its query, or `client:ID`." }
+              set_by: { type: string }
+              set_at: { type: string, format: date-time }
+              blocked: { type: boolean, description: Whether the URL is outside `node.subscriber-networks`. }
         pending: { $ref: "#/components/schemas/Pending" }
     Removal:
       type: object
@@ -1014,6 +1028,7 @@ components:
         id: { type: string, description: Identifies the key without revealing any part of it or its hash. }
         state: { type: string, enum: [current, expiring, expired] }
         created_at: { type: string, format: date-time }
+        created_by: { type: string, description: The admin who created the key. }
         until: { type: string, format: date-time }
         last_seen: { type: string, format: date-time }
         last_address: { type: string }
@@ -1080,6 +1095,8 @@ components:
         removed: { type: boolean, description: The subscriber is no longer configured but still has a backlog. }
         problem: { type: string, description: Why the subscriber's client cannot pull events. }
         backlog: { type: integer }
+        set_by: { type: string, description: The admin who chose the destination. }
+        set_at: { type: string, format: date-time }
         oldest_at: { type: string, format: date-time }
         lost: { type: integer }
         lost_at: { type: string, format: date-time }

@@ -25,7 +25,15 @@ struct ChangePlanner {
 
     func plan() throws(ChangeRejection) -> Change {
         try checkAuthor()
-        return switch request.action {
+        var change = try planAction()
+        if let app = change.app {
+            change.details = SubscriberChanges(to: app, in: directory).history
+        }
+        return change
+    }
+
+    private func planAction() throws(ChangeRejection) -> Change {
+        switch request.action {
         case .putClient(let id, let patch): try putClient(id, patch)
         case .rotateKey(let id, let grace): try rotateKey(of: id, grace: grace)
         case .revokeClient(let id): try revokeClient(id)
@@ -183,7 +191,8 @@ struct ChangePlanner {
     private var now: Int { unixMilliseconds / 1000 }
 
     private var issuedKey: RegistryEntry.IssuedKey {
-        RegistryEntry.IssuedKey(digest: Crypto.sha256(newKey.reveal().utf8).hex, createdAt: now)
+        let digest = Crypto.sha256(newKey.reveal().utf8).hex
+        return RegistryEntry.IssuedKey(digest: digest, createdAt: now, createdBy: request.author)
     }
 
     private var removal: RegistryEntry {
@@ -191,7 +200,12 @@ struct ChangePlanner {
     }
 
     private func definition(_ settings: JSONValue, keys: [RegistryEntry.IssuedKey]? = nil) -> RegistryEntry {
-        RegistryEntry(.init(header: nextHeader(for: .item(request.item)), settings: settings, keys: keys))
+        var stored = RegistryEntry.Stored(header: nextHeader(for: .item(request.item)), settings: settings, keys: keys)
+        if case .app(let id) = request.item, let app = settings.app(id: id) {
+            let origin = Subscriber.Origin(author: request.author, time: now)
+            stored.origins = SubscriberChanges(to: app, in: directory).origins(ifChanged: origin)
+        }
+        return RegistryEntry(stored)
     }
 
     private func expiryEntry(ofKey digest: String, at end: Int) -> RegistryEntry {

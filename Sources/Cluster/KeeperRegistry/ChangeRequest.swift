@@ -62,6 +62,8 @@ package struct Change: Sendable {
     ///
     /// It is never stored.
     package var key: Secret?
+    /// Further entries for the history, which follow the `summary`.
+    package var details: [DirectoryChange] = []
 
     /// The app as the change defines it, or nil if the change does not add or edit an app.
     package var app: App? {

@@ -47,6 +47,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         let digest: String
         /// In Unix seconds.
         let createdAt: Int
+        /// The id of the admin client that was given the key.
+        let createdBy: String?
     }
 
     /// The stored form of an entry.
@@ -60,6 +62,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         var settings: JSONValue?
         /// For a client, its keys, newest first.
         var keys: [IssuedKey]?
+        /// For an app, the origins of its subscribers, by name.
+        var origins: [String: Subscriber.Origin]?
         /// For a key, its expiry time in Unix seconds.
         var end: Int?
     }
@@ -128,13 +132,17 @@ package struct RegistryEntry: Sendable, CustomReflectable {
             return stored.end.map(Content.keyEnd)
         case .item(.app(let id)):
             guard let settings = stored.settings else { return .removed }
-            return settings.app(id: id).map(Content.app)
+            guard var app = settings.app(id: id) else { return nil }
+            for (index, subscriber) in app.subscribers.enumerated() {
+                app.callback?.subscribers[index].origin = stored.origins?[subscriber.id.name]
+            }
+            return .app(app)
         case .item(.client(let id)):
             guard let settings = stored.settings else { return .removed }
             guard var client = settings.client(id: id) else { return nil }
             for key in stored.keys ?? [] {
                 guard let digest = [UInt8](hex: key.digest) else { return nil }
-                client.keys.append(Client.Key(digest: digest, createdAt: key.createdAt))
+                client.keys.append(Client.Key(digest: digest, createdAt: key.createdAt, createdBy: key.createdBy))
             }
             return .client(client)
         }

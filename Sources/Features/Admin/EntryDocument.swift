@@ -8,7 +8,7 @@ import KeeperRegistry
 struct EntryDocument: Encodable {
     struct Metadata: Encodable {
         enum CodingKeys: String, CodingKey {
-            case source, version, keys, key, pending
+            case source, version, keys, key, pending, subscriptions
             case changedBy = "changed_by"
             case changedAt = "changed_at"
         }
@@ -22,6 +22,8 @@ struct EntryDocument: Encodable {
         ///
         /// Keys from the configuration file keep their original order.
         var keys: [KeyDocument]?
+        /// An app's subscribers, or nil if it has no callbacks.
+        var subscriptions: [SubscriptionDocument]?
         /// A client's new key, set only in the response to the change that created it.
         var key: String?
         /// The live nodes that have not confirmed a change, set only in the response to that change.
@@ -41,6 +43,7 @@ struct EntryDocument: Encodable {
     init(_ app: App, in registry: Registry) {
         settings = app.settings(withSecrets: false)
         metadata = Metadata(registry.header(of: .app(app.id)))
+        metadata.subscriptions = app.callback?.subscribers.map { SubscriptionDocument($0) }
     }
 
     init(_ client: Client, in registry: Registry, describeKey: (Client.Key) -> KeyDocument) {

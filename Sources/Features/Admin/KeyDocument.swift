@@ -23,6 +23,8 @@ package struct KeyDocument: Codable, Sendable {
     package var state: State
     /// Nil if the key comes from the configuration file.
     package var createdAt: String?
+    /// The admin client that created the key, and has therefore seen it.
+    package var createdBy: String?
     package var until: String?
     package var lastSeen: String?
     package var lastAddress: String?
@@ -39,6 +41,7 @@ extension KeyDocument {
     init(_ key: Client.Key, fingerprint: Fingerprint, keyUses: [KeyUse]?) {
         id = String(fingerprint.rawValue.prefix(Self.idLength))
         createdAt = key.createdAt.map(rfc3339(unixSeconds:))
+        createdBy = key.createdBy
         seen = keyUses?.map { Use(address: $0.address.description, at: $0.at.rfc3339()) }
         lastSeen = seen?.first?.at
         lastAddress = seen?.first?.address

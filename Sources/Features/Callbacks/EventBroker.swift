@@ -389,6 +389,8 @@ package final class EventBroker: Sendable {
         } else if isStoreWorking, let error = overview.redisError ?? store.shared?.recentRejection {
             own.append(.queueFailing(node, error))
         }
+        let blocked = directory.value.subscribers.filter(\.isBlocked).prefix(InboxOverview.maxAlarms)
+        own += blocked.map { .subscriberBlocked($0, on: node) }
         own += rejections.withLock { $0.alarms(on: node, at: .now) }
 
         // If Redis is unavailable, the leader cannot see this node's events, so report these alarms ourselves.

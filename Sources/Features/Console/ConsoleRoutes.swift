@@ -10,7 +10,7 @@ package enum ConsoleRoutes {
     /// The console's files, its login, and the status and history that it displays.
     package static func all(node: any NodeAPI, tokens: Tokens, resources: ServerResources) -> [Route] {
         let status = StatusController(node: node, tokens: tokens, renderQueue: resources.renderQueue)
-        let login = LoginController(sessions: resources.sessions)
+        let login = LoginController(sessions: resources.sessions, limiter: resources.limiter, log: resources.log)
 
         let observer = Route.Audience.client(.observe)
         return [

@@ -6,9 +6,9 @@ import RedisClient
 extension Configuration {
     /// Returns the names of the sections in which `next` has changes that a reload cannot apply.
     ///
-    /// A reload applies apps, clients and renewed certificates. Each section is compared as a whole, so adding a key
-    /// requires no change here. The exception is `Schedule`, whose keys come from two sections and are listed
-    /// individually.
+    /// A reload applies apps, clients, subscriber networks and renewed certificates. Each section is compared as a
+    /// whole, so adding a key requires no change here. The exception is `Schedule`, whose keys come from two sections
+    /// and are listed individually.
     package func sectionsNeedingRestart(for next: Configuration) -> [String] {
         var sections: [String] = []
         if !hasSameCluster(as: next) {
@@ -40,6 +40,7 @@ extension Configuration {
         if node.publicTLS != nil, next.node.publicTLS != nil {
             renewed.publicTLS = next.node.publicTLS
         }
+        renewed.subscriberNetworks = next.node.subscriberNetworks
         return renewed == next.node
     }
 

@@ -27,13 +27,17 @@ struct AppCommand: ParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: Localized(en: "List the apps and where each is defined.", zh: "列出应用及其来源。").translated
+            abstract: Localized(en: "List the apps and their subscribers.", zh: "列出应用及其订阅方。").translated
         )
 
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            try node.print(try await node.get("/admin/apps"), describe: \AppList.terminalText)
+            let response = try await node.get("/admin/apps")
+            let subscribers: SubscriberList = try node.body(of: response)
+            try node.print(response) { (apps: AppList) in
+                [apps.terminalText, subscribers.terminalText].compactMap(\.self).joined(separator: "\n\n")
+            }
         }
     }
 
@@ -122,6 +126,7 @@ private struct AppList: Decodable {
         let kind: String
         let api: String?
         let tickets: [String]
+        let changedBy: String?
     }
 
     let apps: [Row]
@@ -134,7 +139,8 @@ private struct AppList: Decodable {
                 app.source.rawValue,
                 app.kind,
                 app.api ?? "-",
-                app.tickets.isEmpty ? "-" : app.tickets.joined(separator: ",")
+                app.tickets.isEmpty ? "-" : app.tickets.joined(separator: ","),
+                app.changedBy ?? "-"
             )
         }
         return table.text

@@ -54,8 +54,14 @@ struct ClientCommand: ParsableCommand {
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            let response = try await node.put(path(of: id), try options.settings(), onlyIf: .isNew)
+            var settings = try options.settings()
+            // `observe` covers all apps, so a monitor needs access to none.
+            if options.role == .monitor, settings["apps"] == nil {
+                settings["apps"] = .list([])
+            }
+            let response = try await node.put(path(of: id), settings, onlyIf: .isNew)
             try node.printChange(response) { (client: ClientReply) in
+                Terminal.error(client.credentialsText)
                 Terminal.error(AdminPhrase.addedClient(id).translated)
                 return client.key ?? ""
             }
@@ -80,7 +86,9 @@ struct ClientCommand: ParsableCommand {
         func run() async throws {
             let patch = try unset.patch(with: options.settings())
             let response = try await node.put(path(of: id), patch, onlyIf: .exists, isForced: force)
-            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedClient(id).translated }
+            try node.printChange(response) { (client: ClientReply) in
+                AdminPhrase.changedClient(id).translated + "\n" + client.credentialsText
+            }
         }
     }
 
@@ -145,6 +153,7 @@ private struct ClientReply: Decodable {
     let apps: JSONValue
     let keys: [KeyDocument]
     let key: String?
+    let changedBy: String?
 }
 
 private struct ClientList: Decodable {
@@ -161,6 +170,8 @@ private struct ClientList: Decodable {
                     client.can.joined(separator: ","),
                     client.appsText,
                     key.terminalText,
+                    key.createdBy ?? "-",
+                    client.changedBy ?? "-",
                     key.lastUseText,
                     key.seen?.map(\.address).joined(separator: ",") ?? ""
                 )
@@ -172,6 +183,10 @@ private struct ClientList: Decodable {
 
 extension ClientReply {
     private static let maxListed = 3
+
+    fileprivate var credentialsText: String {
+        AdminPhrase.credentials(for: can.compactMap(Client.Permission.init)).translated
+    }
 
     fileprivate var appsText: String {
         guard let appids = apps.items?.compactMap(\.string) else { return "all" }
@@ -196,7 +211,8 @@ extension KeyDocument {
     }
 }
 
-private func localTime(_ text: String) -> String {
+/// Converts an RFC 3339 time from a response to the local time zone.
+func localTime(_ text: String) -> String {
     guard let date = Date(rfc3339: text) else { return text }
     return date.localRFC3339
 }

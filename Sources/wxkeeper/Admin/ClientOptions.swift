@@ -6,6 +6,33 @@ import Localization
 ///
 /// Validation is left to the node.
 struct ClientOptions: ParsableArguments {
+    /// A preset for `--can`.
+    ///
+    /// The console's form has the same presets.
+    enum Role: String, CaseIterable, ExpressibleByArgument {
+        case token, gateway, monitor, admin
+
+        var permissions: [Client.Permission] {
+            switch self {
+            case .token: [.read, .refresh, .login]
+            case .gateway: [.call, .login]
+            case .monitor: [.observe]
+            case .admin: [.admin]
+            }
+        }
+    }
+
+    @Option(
+        help: ArgumentHelp(
+            en: """
+                A preset for --can. 'token' gets real tokens, 'gateway' gets a pass and calls WeChat through wxkeeper, \
+                'monitor' sees the status and metrics, and 'admin' can do everything.
+                """,
+            zh: "--can 的预设组合：token 获取真实 token，gateway 凭通行证经网关调用微信，monitor 查看状态和监控指标，admin 拥有全部权限。"
+        )
+    )
+    var role: Role?
+
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(en: "The appids the client can access, or 'all'.", zh: "可以访问的 appid，或 all。")
@@ -49,9 +76,11 @@ struct ClientOptions: ParsableArguments {
 
     /// Returns the settings specified on the command line.
     func settings() throws(CommandError) -> [String: JSONValue] {
+        guard role == nil || can.isEmpty else { throw CommandError(.usage, AdminPhrase.roleOrPermissions) }
+
         var settings: [String: JSONValue] = [:]
         settings["apps"] = apps == ["all"] ? .text("all") : JSONValue(optionValues: apps)
-        settings["can"] = JSONValue(optionValues: can)
+        settings["can"] = JSONValue(optionValues: role?.permissions.map(\.rawValue) ?? can)
         settings["calls"] = JSONValue(optionValues: calls)
         settings["from"] = JSONValue(optionValues: from)
         if !limits.isEmpty {

@@ -4,4 +4,16 @@ extension AdminPhrase {
     package static func noSubscriber(_ id: String, of appid: String) -> Localized {
         Localized(en: "app \(appid) has no subscriber \(id)", zh: "应用 \(appid) 没有订阅方 \(id)")
     }
+
+    package static let subscriberColumns = [
+        Localized(en: "SUBSCRIBER", zh: "订阅方"),
+        Localized(en: "APP", zh: "应用"),
+        Localized(en: "SET BY", zh: "设置人"),
+        Localized(en: "SET AT", zh: "设置时间"),
+        Localized(en: "DESTINATION", zh: "投递目标"),
+    ]
+
+    package static func blocked(_ url: String) -> Localized {
+        Localized(en: "\(url) (blocked by subscriber-networks)", zh: "\(url)（不在 subscriber-networks 内，已停止投递）")
+    }
 }

@@ -1,3 +1,4 @@
+import KeeperConfiguration
 package import Localization
 
 /// The output of `wxkeeper client` and `wxkeeper app`.
@@ -34,6 +35,40 @@ package enum AdminPhrase {
         )
     }
 
+    package static let roleOrPermissions = Localized(
+        en: "--role is a preset for --can: specify only one of them",
+        zh: "--role 是 --can 的预设组合，两者只能指定一个"
+    )
+
+    /// Says what kind of credential a client with these permissions receives.
+    static func credentials(for permissions: [Client.Permission]) -> Localized {
+        if permissions.contains(.admin) {
+            return Localized(
+                en: "An admin has all permissions and all apps, and can read real tokens. Do not use it in a program.",
+                zh: "管理员拥有全部权限，可以访问所有应用并读取真实 token，请勿用于业务程序。"
+            )
+        }
+        return switch (permissions.contains(.read), permissions.contains(.call)) {
+        case (true, false):
+            Localized(
+                en: "The program gets a real token, and calls WeChat directly.",
+                zh: "程序拿到的是真实 token，可以直接调用微信接口。"
+            )
+        case (false, true):
+            Localized(
+                en: "The program gets a pass, so it must send all its WeChat calls to wxkeeper.",
+                zh: "程序拿到的是通行证，所有微信接口都必须通过 wxkeeper 调用。"
+            )
+        case (true, true):
+            Localized(
+                en: "An SDK gets a pass, which works only at wxkeeper. GET /token returns the real token.",
+                zh: "SDK 拿到的是通行证，只能在 wxkeeper 使用；GET /token 返回真实 token。"
+            )
+        case (false, false):
+            Localized(en: "The program gets neither a token nor a pass.", zh: "程序拿不到 token，也拿不到通行证。")
+        }
+    }
+
     package static func changedClient(_ id: String) -> Localized {
         Localized(en: "Changed client \(id).", zh: "已修改客户端 \(id)。")
     }
@@ -61,6 +96,8 @@ package enum AdminPhrase {
         Localized(en: "PERMISSIONS", zh: "权限"),
         Localized(en: "APPS", zh: "应用"),
         Localized(en: "KEY", zh: "密钥"),
+        Localized(en: "ISSUED BY", zh: "密钥创建人"),
+        Localized(en: "CHANGED BY", zh: "修改人"),
         Localized(en: "LAST SEEN", zh: "最近使用"),
         Localized(en: "FROM", zh: "来源地址"),
     ]
@@ -93,5 +130,6 @@ package enum AdminPhrase {
         Localized(en: "KIND", zh: "类型"),
         Localized(en: "API", zh: "接口"),
         Localized(en: "TICKETS", zh: "ticket"),
+        Localized(en: "CHANGED BY", zh: "修改人"),
     ]
 }

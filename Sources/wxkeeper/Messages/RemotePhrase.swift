@@ -7,6 +7,19 @@ package enum RemotePhrase {
         zh: "缺少客户端密钥：请使用 --key-file 或设置 WXKEEPER_KEY"
     )
 
+    package static func notLocalNode(url: String, stateDirectory: String) -> Localized {
+        Localized(
+            en: """
+                no client key for \(url): the keys in \(stateDirectory) are sent only to the node that is running with \
+                that directory. Correct --url, use --key-file or set WXKEEPER_KEY
+                """,
+            zh: """
+                缺少访问 \(url) 的密钥：\(stateDirectory) 里的密钥只会发给正在使用该目录的节点。\
+                请检查 --url，或使用 --key-file、设置 WXKEEPER_KEY
+                """
+        )
+    }
+
     package static func unreachable(url: String, reason: String) -> Localized {
         Localized(
             en: """

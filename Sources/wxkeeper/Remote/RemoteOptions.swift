@@ -8,6 +8,12 @@ import Localization
 ///
 /// The key is never passed as an argument, because other users could see it.
 struct RemoteOptions: ParsableArguments {
+    /// A node, and the keys to try there, in order.
+    private struct Target {
+        let url: HTTPURL
+        let keys: [Secret]
+    }
+
     private static let getTimeout = Duration.seconds(10)
     /// Allows time for the node to wait for a leader and then for WeChat.
     private static let changeTimeout = Duration.seconds(70)
@@ -42,18 +48,14 @@ struct RemoteOptions: ParsableArguments {
         needsKey: Bool = true,
         waiting wait: Duration = .zero
     ) async throws -> CurlResponse {
-        let node = try nodeURL()
         var parameters: [(name: String, value: String)] = []
         for case (let name, let value?) in query {
             parameters.append((name, value))
         }
 
-        let request = CurlRequest(
-            node.appending(path: path, query: parameters),
-            headers: try headers(for: node, path: path, needsKey: needsKey),
-            caFile: caFile
-        )
-        return try await send(request, to: node, timeout: Self.getTimeout + wait)
+        let target = needsKey ? try await targetWithKeys() : Target(url: try nodeURL(), keys: [])
+        let request = CurlRequest(target.url.appending(path: path, query: parameters), headers: headers, caFile: caFile)
+        return try await send(request, to: target, timeout: Self.getTimeout + wait)
     }
 
     /// Posts a JSON object.
@@ -63,7 +65,7 @@ struct RemoteOptions: ParsableArguments {
 
     /// Sends a mutating request with a JSON body.
     ///
-    /// The request is never retried.
+    /// The request is repeated only with another key, if the node rejects the first.
     func change(
         _ method: String,
         _ path: String,
@@ -71,16 +73,15 @@ struct RemoteOptions: ParsableArguments {
         body: [UInt8] = [],
         adding extraHeaders: [String: String] = [:]
     ) async throws -> CurlResponse {
-        let node = try nodeURL()
-        let headers = try headers(for: node, path: path, needsKey: true)
+        let target = try await targetWithKeys()
         let request = CurlRequest(
-            node.appending(path: path, query: query),
+            target.url.appending(path: path, query: query),
             method: method,
             headers: headers.merging(extraHeaders) { _, extra in extra },
             body: body,
             caFile: caFile
         )
-        return try await send(request, to: node, timeout: Self.changeTimeout)
+        return try await send(request, to: target, timeout: Self.changeTimeout)
     }
 
     /// Prints the response body, formatted by `describe` unless `--json` is set.
@@ -118,33 +119,47 @@ struct RemoteOptions: ParsableArguments {
         }
     }
 
-    private func headers(for node: HTTPURL, path: String, needsKey: Bool) throws(CommandError) -> [String: String] {
-        var headers = ["Accept-Language": Language.user.rawValue, "Content-Type": "application/json"]
-        if needsKey {
-            headers["Authorization"] = "Bearer \(try key(for: node, path: path).reveal())"
-        }
-        return headers
+    private var headers: [String: String] {
+        ["Accept-Language": Language.user.rawValue, "Content-Type": "application/json"]
     }
 
-    private func key(for node: HTTPURL, path: String) throws(CommandError) -> Secret {
+    /// Uses the key that the user specified, or else the generated keys if the URL leads to their own node.
+    private func targetWithKeys() async throws -> Target {
+        let url = try nodeURL()
         if let keyFile {
-            return try Secret(file: keyFile, source: "--key-file")
+            return Target(url: url, keys: [try Secret(file: keyFile, source: "--key-file")])
         }
         if let key = ProcessEnvironment.value(of: "WXKEEPER_KEY") {
-            return try Secret(word: key.trimmed, source: "WXKEEPER_KEY")
+            return Target(url: url, keys: [try Secret(word: key.trimmed, source: "WXKEEPER_KEY")])
         }
 
-        // Use the locally generated key only for loopback addresses, so that it never leaves this machine.
         let defaultStateDirectory = NodeSettings.defaultState(ProcessEnvironment.variables)
         let stateDirectory = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? defaultStateDirectory
-        let defaultKey = DefaultKey(path.hasPrefix("/admin/") ? .admin : .programs, stateDirectory: stateDirectory)
-        guard node.address.isLoopback, let key = try defaultKey.load() else {
-            throw CommandError(.usage, RemotePhrase.noKey)
+        let holders: [DefaultKey.Holder] = [.admin, .programs]
+        let keys = try holders.compactMap { try DefaultKey($0, stateDirectory: stateDirectory).load() }
+        guard !keys.isEmpty else { throw CommandError(.usage, RemotePhrase.noKey) }
+
+        if let confirmed = LocalNode(stateDirectory: stateDirectory)?.confirm(url) {
+            return Target(url: confirmed, keys: keys)
         }
-        return key
+        if url.address.isLoopback {
+            // If the node is simply not running, report that it is unreachable.
+            _ = try await get("/livez", needsKey: false)
+        }
+        throw CommandError(.usage, RemotePhrase.notLocalNode(url: "\(url)", stateDirectory: stateDirectory))
     }
 
-    private func send(_ request: CurlRequest, to node: HTTPURL, timeout: Duration) async throws -> CurlResponse {
+    private func send(_ request: CurlRequest, to target: Target, timeout: Duration) async throws -> CurlResponse {
+        var request = request
+        var untriedKeys = target.keys[...]
+        while true {
+            request.headers["Authorization"] = untriedKeys.popFirst().map { "Bearer \($0.reveal())" }
+            let response = try await sendOnce(request, to: target.url, timeout: timeout)
+            if response.status != 401 || untriedKeys.isEmpty { return response }
+        }
+    }
+
+    private func sendOnce(_ request: CurlRequest, to node: HTTPURL, timeout: Duration) async throws -> CurlResponse {
         do {
             return try await CurlClient.shared.send(request, timeout: timeout)
         } catch {

@@ -38,7 +38,7 @@ final class ActiveConfiguration: Sendable {
 
     // MARK: Reloading
 
-    /// Applies the apps, clients and certificates from `next`, and clears the failed-reload alarm.
+    /// Applies the apps, clients, subscriber networks and certificates from `next`, and clears the failed-reload alarm.
     ///
     /// - Returns: An alarm for each role whose new certificates could not be installed.
     func apply(_ next: Configuration) async -> [Alarm] {
@@ -46,6 +46,7 @@ final class ActiveConfiguration: Sendable {
         let applied = state.withLock { state in
             state.configuration.apps = next.apps
             state.configuration.clients = next.clients
+            state.configuration.node.subscriberNetworks = next.node.subscriberNetworks
 
             for (role, certificates) in next.certificatesByRole where state.certificates[role] != nil {
                 do throws(CertificateFailure) {

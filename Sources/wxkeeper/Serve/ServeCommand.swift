@@ -106,6 +106,7 @@ struct ServeCommand: AsyncParsableCommand {
         )
         let address = configuration.node.listen.description
         try await keeper.run {
+            LocalNode.announce(configuration.node)
             logger.log(.listening(address: address), metadata: ["version": "\(Wxkeeper.configuration.version)"])
             Systemd.notifyReady()
             defaultClients.printGreeting()

@@ -263,4 +263,28 @@ import Testing
         #expect(fixture.directory.client(id: "shop")?.keys.map(\.expiry) == [5])
         #expect(fixture.registry.failures == [.unusable(.client("new"))])
     }
+
+    // MARK: Admins
+
+    @Test(arguments: ["[]", #"["wxfile"]"#]) mutating func `an admin has all apps`(apps: String) throws {
+        try fixture.make(.putClient("ops", #"{"can":["admin"],"apps":\#(apps)}"#))
+
+        #expect(try #require(fixture.directory.client(id: "ops")).apps == nil)
+    }
+
+    @Test mutating func `a subscriber is attributed to the admin who last chose its destination`() throws {
+        func app(_ subscribers: String) -> String {
+            #"{"secret":"\#(appSecret)","callback":{"token":"abc","mode":"plain","subscribers":[\#(subscribers)]}}"#
+        }
+        let id = AppID("wx1")
+        let key = try fixture.makeKey(.putClient("thief", #"{"can":["admin"]}"#))
+        try fixture.make(.putApp("wx1", app(#"{"id":"a","client":"a"},{"id":"b","client":"b"}"#)))
+
+        let patch = try settings(app(#""a",{"id":"b","url":"http://10.0.0.6/?key=secret"}"#))
+        let change = try fixture.make(ChangeRequest(.putApp(id, patch), by: "thief", key: key))
+        try fixture.make(.putApp("wx1", #"{"name":"Shop"}"#))
+
+        #expect(fixture.directory.subscribers.map(\.origin?.author) == ["root", "thief"])
+        #expect(change.details == [.redirectedSubscriber("b", of: id, destination: Excerpt("http://10.0.0.6/"))])
+    }
 }

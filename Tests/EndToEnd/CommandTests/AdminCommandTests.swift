@@ -26,7 +26,7 @@ import WeChatSimulator
             try await Machine.with { machine in
                 machine.wechat.put(SimulatedApp(id: "wxnew", secret: appSecret))
                 try machine.configure()
-                try await machine.serve()
+                try await machine.serve("WXKEEPER_SUBSCRIBER_NETWORKS=::1,127.0.0.1 wxkeeper serve --config a.yaml")
                 let subscribe = "wxkeeper app subscribe wxnew"
                 for command in [
                     "echo \(appSecret) | wxkeeper app add wxnew",

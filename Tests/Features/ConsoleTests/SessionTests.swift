@@ -14,22 +14,50 @@ import Testing
 
     @Test func `a session grants access to operator routes, but not to tokens or the gateway`() async throws {
         try await TestServer.with(configuration + TestConfiguration.unreachableWeChat) { node in
-            let cookie = try await logIn(as: "root", at: node)
+            let (cookie, proof) = try await logIn(as: "root", at: node)
 
-            #expect(try await node.get("/status", headers: [cookie])["client"] == "root")
+            #expect(try await node.get("/status", headers: [proof, cookie])["client"] == "root")
             for target in ["/token?appid=wx1", "/jssdk/config?appid=wx1&url=x", "/cgi-bin/menu/get?from_appid=wx1"] {
-                #expect(try await node.get(target, headers: [cookie]).status == 401, "\(target)")
+                #expect(try await node.get(target, headers: [proof, cookie]).status == 401, "\(target)")
             }
-            let refreshed = try await node.post("/operate/refresh", #"{"appid":"wx1"}"#, headers: [cookie, json])
+            let refreshed = try await node.post(
+                "/operate/refresh",
+                #"{"appid":"wx1"}"#,
+                headers: [proof, cookie, json]
+            )
             #expect(refreshed.status == 200 && !refreshed.body.contains("token-wx1"))
+        }
+    }
+
+    @Test func `a cookie is useless without the proof from the same login`() async throws {
+        try await TestServer.with(configuration) { node in
+            let (cookie, proof) = try await logIn(as: "root", at: node)
+            let otherProof = try await logIn(as: "root", at: node).proof
+
+            for headers in [[cookie], [proof], [cookie, otherProof], [cookie, "X-Wxkeeper-Session: "]] {
+                #expect(try await node.get("/status", headers: headers).status == 401)
+                #expect(try await node.post("/operate/step-down", "{}", headers: headers + [json]).status == 401)
+            }
+        }
+    }
+
+    @Test func `every login is logged, and failed logins are throttled`() async throws {
+        try await TestServer.with(configuration) { node in
+            for _ in 1...3 {
+                _ = try await logIn(as: "root", at: node)
+                _ = try await node.post("/login", #"{"key":"no-such-key"}"#, headers: [json])
+            }
+
+            #expect(node.logLineCount(containing: "address=127.0.0.1 audit=true client=root code=console-login") == 3)
+            #expect(node.logLineCount(containing: "code=login-key-unknown") == 1)
         }
     }
 
     @Test func `the session cookie is found next to a non-ASCII cookie`() async throws {
         try await TestServer.with(configuration) { node in
-            let cookie = try await logIn(as: "root", at: node)
+            let (cookie, proof) = try await logIn(as: "root", at: node)
 
-            #expect(try await node.get("/status", headers: [cookie + "; 部门=运维"]).status == 200)
+            #expect(try await node.get("/status", headers: [proof, cookie + "; 部门=运维"]).status == 200)
         }
     }
 
@@ -46,11 +74,11 @@ import Testing
         try await TestServer.with(configuration) { node in
             let login = try await node.post("/login", #"{"key":"root-key"}"#, headers: [json])
             #expect(login.header("Set-Cookie")?.hasSuffix("; HttpOnly; SameSite=Strict") == true)
-            let cookie = try await logIn(as: "root", at: node)
+            let (cookie, proof) = try await logIn(as: "root", at: node)
 
-            let crossOrigin = [cookie, json, "Origin: http://localhost:8080"]
+            let crossOrigin = [proof, cookie, json, "Origin: http://localhost:8080"]
             #expect(try await node.post("/admin/clients/shop/rotate", "{}", headers: crossOrigin).status == 403)
-            let form = [cookie, "Content-Type: text/plain"]
+            let form = [proof, cookie, "Content-Type: text/plain"]
             #expect(try await node.post("/admin/clients/shop/rotate", "{}", headers: form).status == 403)
         }
     }
@@ -93,23 +121,26 @@ import Testing
         var configuration = try Configuration(yaml: configuration)
         let directory = Directory(configuration)
         let sessions = Sessions(keyring: Keyring(Secret("secret")))
-        let cookie = sessions.issue(to: try #require(directory.holder(ofKey: "watcher-key")), at: 1000)
+        let cookie = sessions.issue(to: try #require(directory.holder(ofKey: "watcher-key")), proof: "p", at: 1000)
         let end = 1000 + Sessions.lifetimeSeconds
 
-        #expect(sessions.holder(of: cookie, in: directory, at: end - 1)?.client.id == "watcher")
-        #expect(sessions.holder(of: cookie, in: directory, at: end) == nil)
-        #expect(sessions.holder(of: cookie.replacing("watcher", with: "root"), in: directory, at: 1000) == nil)
-        #expect(sessions.holder(of: "9" + cookie, in: directory, at: 1000) == nil)
+        #expect(sessions.holder(of: cookie, proof: "p", in: directory, at: end - 1)?.client.id == "watcher")
+        #expect(sessions.holder(of: cookie, proof: "p", in: directory, at: end) == nil)
+        #expect(
+            sessions.holder(of: cookie.replacing("watcher", with: "root"), proof: "p", in: directory, at: 1000) == nil
+        )
+        #expect(sessions.holder(of: "9" + cookie, proof: "p", in: directory, at: 1000) == nil)
 
         let watcher = try #require(configuration.clients.firstIndex { $0.id == "watcher" })
         configuration.clients[watcher].keys[0].expiry = 0
-        #expect(sessions.holder(of: cookie, in: Directory(configuration), at: 1000) == nil)
+        #expect(sessions.holder(of: cookie, proof: "p", in: Directory(configuration), at: 1000) == nil)
     }
 
-    /// Logs in and returns the `Cookie` header that a browser would send afterwards.
-    private func logIn(as client: String, at node: TestServer) async throws -> String {
+    /// Logs in and returns the headers that the console would send afterwards.
+    private func logIn(as client: String, at node: TestServer) async throws -> (cookie: String, proof: String) {
         let reply = try await node.post("/login", #"{"key":"\#(client)-key"}"#, headers: [json])
         let cookie = try #require(reply.header("Set-Cookie")).prefix { $0 != ";" }
-        return "Cookie: other=1; \(cookie)"
+        let proof = try #require(reply["proof"])
+        return ("Cookie: other=1; \(cookie)", "X-Wxkeeper-Session: \(proof)")
     }
 }

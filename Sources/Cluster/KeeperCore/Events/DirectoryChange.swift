@@ -14,11 +14,17 @@ package enum DirectoryChange: Hashable, Codable, Sendable {
     case editedApp(AppID, keys: [String])
     case removedApp(AppID)
 
+    /// `destination` is a URL without its query, or `client:ID`.
+    case addedSubscriber(String, of: AppID, destination: Excerpt)
+    case redirectedSubscriber(String, of: AppID, destination: Excerpt)
+    case removedSubscriber(String, of: AppID)
+
     /// The app that was changed, or nil if the change is about a client.
     package var app: AppID? {
         switch self {
         case .addedApp(let id), .editedApp(let id, _), .removedApp(let id): id
         case .addedClient, .editedClient, .rotatedKey, .revokedClient: nil
+        case .addedSubscriber(_, let id, _), .redirectedSubscriber(_, let id, _), .removedSubscriber(_, let id): id
         }
     }
 }

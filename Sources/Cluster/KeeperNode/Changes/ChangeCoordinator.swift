@@ -34,7 +34,9 @@ struct ChangeCoordinator: Sendable {
 
         do {
             let commit = try await registrar.commit(request)
-            record(commit.change.summary, by: request.author, isConfirmed: true)
+            for change in [commit.change.summary] + commit.change.details {
+                record(change, by: request.author, isConfirmed: true)
+            }
             return ChangeReceipt(commit: commit, pending: await pendingPeers(commit.change))
         } catch {
             if case .unconfirmed(let summary) = error {

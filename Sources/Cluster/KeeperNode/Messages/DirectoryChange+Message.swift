@@ -35,6 +35,21 @@ extension DirectoryChange {
             )
         case .removedApp(let id):
             Localized(en: "\(author) removed app \(id)", zh: "\(author) 删除了应用 \(id)")
+        case .addedSubscriber(let name, let app, let destination):
+            Localized(
+                en: "\(author) added subscriber \(name) (\(destination)) to app \(app)",
+                zh: "\(author) 为应用 \(app) 添加了订阅方 \(name)（\(destination)）"
+            )
+        case .redirectedSubscriber(let name, let app, let destination):
+            Localized(
+                en: "\(author) redirected subscriber \(name) of app \(app) to \(destination)",
+                zh: "\(author) 把应用 \(app) 的订阅方 \(name) 改为投递到 \(destination)"
+            )
+        case .removedSubscriber(let name, let app):
+            Localized(
+                en: "\(author) removed subscriber \(name) from app \(app)",
+                zh: "\(author) 删除了应用 \(app) 的订阅方 \(name)"
+            )
         }
     }
 

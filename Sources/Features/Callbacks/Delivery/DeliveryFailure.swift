@@ -20,6 +20,8 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case replyToRetry
     /// The subscriber was removed, or became a pull subscriber, after its event had been claimed.
     case noURL
+    /// The subscriber's URL is outside `node.subscriber-networks`.
+    case blocked
     /// The node had too many deliveries in progress.
     case busy
     /// The event could not be decrypted with the cluster's secret.
@@ -35,7 +37,7 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
         switch self {
         case .status(let status): status != 502 && status != 503
         case .timedOut, .broken, .unusableReply, .lateReply, .lateWithoutReply, .replyToRetry: true
-        case .hostUnknown, .noConnection, .tls, .noURL, .busy, .unreadable: false
+        case .hostUnknown, .noConnection, .tls, .noURL, .blocked, .busy, .unreadable: false
         }
     }
 }

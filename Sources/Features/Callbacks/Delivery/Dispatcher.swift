@@ -71,7 +71,7 @@ final class Dispatcher: Sendable {
                 state.withLock { $0.due[source] = due }
                 guard source == .disk || isOnDuty() else { continue }
 
-                for id in due where directory.value.subscriber(id)?.url != nil {
+                for id in due where canDeliver(to: id) {
                     guard state.withLock({ $0.runningLanes.insert(id).inserted }) else { continue }
                     group.addTask { await self.runLane(of: id, isOnDuty: isOnDuty) }
                 }
@@ -87,6 +87,11 @@ final class Dispatcher: Sendable {
     }
 
     private var isStopping: Bool { state.withLock { $0.isStopping } }
+
+    private func canDeliver(to id: Subscriber.ID) -> Bool {
+        guard let subscriber = directory.value.subscriber(id) else { return false }
+        return subscriber.url != nil && !subscriber.isBlocked
+    }
 
     private func subscribersWithDueEvents(in source: Lane.Source) async -> Set<Subscriber.ID> {
         switch source {
@@ -144,7 +149,7 @@ final class Dispatcher: Sendable {
 
     /// Claims as many events as the lane and the slots allow, and returns a slot for each.
     private func fill(_ lane: inout Lane, of id: Subscriber.ID, isOnDuty: Bool) async -> [Slots.Slot] {
-        guard !isStopping, directory.value.subscriber(id)?.url != nil else { return [] }
+        guard !isStopping, canDeliver(to: id) else { return [] }
         let turn = lane.nextTurn
         let sources = turn.sources.filter { hasDueEvents(for: id, in: $0) && ($0 == .disk || isOnDuty) }
         guard let source = sources.first else { return [] }

@@ -39,6 +39,7 @@ final class PushSender: Sendable {
         of app: App
     ) async throws(DeliveryFailure) -> [UInt8] {
         guard let url = subscriber.url else { throw .noURL }
+        guard !subscriber.isBlocked else { throw .blocked }
         let keys = CallbackKeys(for: subscriber, of: app)
         let request = OutgoingPush(message, keys: keys, stamp: .fresh()).request(to: url, eventID: eventID)
 

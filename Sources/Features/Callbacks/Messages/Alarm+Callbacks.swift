@@ -33,6 +33,24 @@ extension Alarm {
         return Alarm(message, name: subscriber.description, isUrgent: true)
     }
 
+    /// The node does not deliver to a subscriber, because its `subscriber-networks` no longer allow the URL.
+    static func subscriberBlocked(_ subscriber: Subscriber, on node: NodeName) -> Alarm {
+        let cause = DeliveryFailure.blocked
+        let url = subscriber.destination.label
+        let retention = Localized(en: "events are kept for three days", zh: "事件最多保留三天")
+        let message = Message(
+            code: "subscriber-blocked",
+            severity: .critical,
+            summary: Localized(
+                en: "node \(node) has stopped delivering to subscriber \(subscriber.id) at \(url): \(cause.message)",
+                zh: "节点 \(node) 已停止向订阅方 \(subscriber.id)（\(url)）投递：\(cause.message)"
+            ),
+            advice: cause.advice,
+            consequence: subscriber.replies == .only ? nil : retention
+        )
+        return Alarm(message, name: subscriber.id.description)
+    }
+
     /// Events were dropped in the last hour because of the size or age limit.
     package static func eventsLost(_ subscriber: Subscriber.ID, count: Int) -> Alarm {
         let message = Message(

@@ -5,7 +5,7 @@ extension DeliveryFailure {
         Message(code: "delivery-failed", severity: .warning, summary: summary, advice: advice)
     }
 
-    private var summary: Localized {
+    var summary: Localized {
         switch self {
         case .status(let status):
             Localized(en: "the subscriber returned HTTP \(status)", zh: "订阅方返回 HTTP \(status)")
@@ -38,6 +38,8 @@ extension DeliveryFailure {
             )
         case .noURL:
             Localized(en: "the subscriber no longer has a url", zh: "该订阅方已不再配置 url")
+        case .blocked:
+            Localized(en: "the url is outside node.subscriber-networks", zh: "url 不在 node.subscriber-networks 范围内")
         case .busy:
             Localized(en: "too many deliveries are in progress", zh: "正在进行的投递过多")
         case .unreadable:
@@ -45,7 +47,7 @@ extension DeliveryFailure {
         }
     }
 
-    private var advice: Localized {
+    var advice: Localized {
         switch self {
         case .status(300..<400):
             Localized(en: "use the final URL, because redirects are not followed", zh: "投递不会跟随重定向，请填写最终的 URL")
@@ -67,6 +69,14 @@ extension DeliveryFailure {
             )
         case .noURL:
             Localized(en: "pull or discard the subscriber's events", zh: "请拉取或丢弃它的事件")
+        case .blocked:
+            Localized(
+                en: """
+                    add its address to node.subscriber-networks and reload, or remove the subscriber with \
+                    `wxkeeper app unsubscribe`
+                    """,
+                zh: "请把该地址加入 node.subscriber-networks 后重新加载，或用 `wxkeeper app unsubscribe` 删除该订阅方"
+            )
         case .status(400), .status(401), .status(403):
             Localized(
                 en: "set the subscriber's token and aes-key to the values that the program uses",

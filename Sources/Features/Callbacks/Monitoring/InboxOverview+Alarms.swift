@@ -12,7 +12,7 @@ extension InboxOverview {
     private static let maxDowntime = Duration.seconds(60)
     private static let alarmThresholdPercent = 50
     /// Keeps the console readable when many subscribers fail at once.
-    private static let maxAlarms = 20
+    static let maxAlarms = 20
 
     /// Returns the alarms for this node's outbox, most serious first.
     func diskAlarms(on node: NodeName, at now: Date) -> [Alarm] {
@@ -60,7 +60,8 @@ extension InboxOverview {
         if isWithin(lossAlarmDuration, queue.lastLostAt, of: now) {
             alarms.append(.eventsLost(subscriber.id, count: queue.lostCount))
         }
-        if let oldest = queue.oldest {
+        // A blocked subscriber has its own alarm.
+        if let oldest = queue.oldest, !subscriber.isBlocked {
             let age = Duration.seconds(now.timeIntervalSince(oldest))
             let failure = recent(queue.lastFailure, at: now)
             if age >= maxWait || failure == .unreadable {

@@ -20,9 +20,12 @@ struct InboxDocument: Encodable {
         let client: String?
         let replies: String?
         let types: [String]?
+        /// See `Subscriber.Origin`.
+        let setBy: String?
+        let setAt: String?
         /// Whether the subscriber is no longer configured, but still has events waiting.
         let removed: Bool
-        /// The reason a pull subscriber cannot fetch its events, if any.
+        /// The reason the subscriber cannot get its events, if any.
         let problem: String?
         let backlog: Int
         let oldestAt: String?
@@ -87,6 +90,8 @@ struct InboxDocument: Encodable {
                 client: subscriber?.client,
                 replies: subscriber?.replies.rawValue,
                 types: subscriber?.types,
+                setBy: subscriber?.origin?.author,
+                setAt: subscriber?.origin.map { Date(unixSeconds: $0.time).rfc3339() },
                 removed: subscriber == nil,
                 problem: subscriber.flatMap { Self.problem(of: $0, in: directory) }?.text(in: language),
                 backlog: queue.backlog,
@@ -98,10 +103,11 @@ struct InboxDocument: Encodable {
         }
     }
 
-    /// Checks that a pull subscriber's client exists and has access.
+    /// Checks that a URL is allowed, or that a pull subscriber's client exists and has access.
     ///
     /// Clients can change at run time, so this cannot be checked when the configuration is loaded.
     private static func problem(of subscriber: Subscriber, in directory: Directory) -> Localized? {
+        if subscriber.isBlocked { return DeliveryFailure.blocked.summary }
         guard let id = subscriber.client else { return nil }
         if let client = directory.client(id: id), client.can(.listen), client.mayUse(subscriber.id.app) { return nil }
         return Message.clientCannotListen(id)

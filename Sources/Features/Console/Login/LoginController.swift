@@ -5,11 +5,15 @@ import HTTPTypes
 import Hummingbird
 import KeeperConfiguration
 
-/// Lets users log in to the console with a key, so that the browser stores a cookie and never the key.
+/// Lets users log in to the console with a key, so that the browser stores a session and never the key.
 struct LoginController: Sendable {
     let sessions: Sessions
+    let limiter: RateLimiter
+    let log: RequestLog
 
     /// `POST /login`.
+    ///
+    /// A failed login is logged like any other rejected request.
     func logIn(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try rejectCrossSite(request)
         let body = try await request.collectJSON(members: ["key"])
@@ -18,16 +22,20 @@ struct LoginController: Sendable {
         }
         try context.requester.accept(as: holder)
         try holder.client.require(.observe)
+        try limiter.admit(holder.client, .reports)
+        let id = holder.client.id
+        log.audit(.loggedIn(client: id), client: id, from: context.requester.address)
 
-        let cookie = sessions.issue(to: holder, at: Date.now.unixSeconds)
-        var response = Response(json: ["client": holder.client.id])
+        let proof = Crypto.randomBytes(16).hex
+        let cookie = sessions.issue(to: holder, proof: proof, at: Date.now.unixSeconds)
+        var response = Response(json: ["client": id, "proof": proof])
         response.headers[.setCookie] = header(cookie, maxAge: Sessions.lifetimeSeconds, for: request, context)
         return response
     }
 
     /// `POST /logout`: tells the browser to delete the cookie.
     ///
-    /// A copy of the cookie keeps working until it expires, or until its key expires or is revoked.
+    /// The console deletes the proof, without which a copy of the cookie is useless.
     func logOut(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         try rejectCrossSite(request)
         var response = Response(json: [String: String]())

@@ -2,7 +2,7 @@ import HTTPServer
 import HTTPTypes
 import Hummingbird
 
-/// Serves the console page even without a session, because the page contains the login form.
+/// Serves the console page without a session, because a browser cannot add the proof to a navigation.
 ///
 /// The page contains no data, and the status is still 401.
 struct LoginPageMiddleware: RouterMiddleware {

@@ -24,6 +24,14 @@ extension Message {
 
     // MARK: Login
 
+    package static func loggedIn(client: String) -> Message {
+        Message(
+            code: "console-login",
+            severity: .info,
+            summary: Localized(en: "\(client) logged in to the console", zh: "\(client) 登录了控制台")
+        )
+    }
+
     package static let loginKeyUnknown = Message(
         code: "login-key-unknown",
         severity: .warning,

@@ -141,6 +141,7 @@ extension ClusterPlan {
               state: state-\(name)
               drain: \(drain)
               trusted-proxies: [127.0.0.1]
+              subscriber-networks: [127.0.0.0/8, 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]
               \(listenerTLS)
               \(peersCA)
             wechat:

@@ -32,6 +32,10 @@ package struct Network: Hashable, Sendable, CustomStringConvertible {
         address.bits >> hostBitCount == firstAddress.bits >> hostBitCount
     }
 
+    package func contains(_ other: Network) -> Bool {
+        other.hostBitCount <= hostBitCount && contains(other.firstAddress)
+    }
+
     /// The network in CIDR notation.
     ///
     /// Equal networks have the same description, however they were written.

@@ -5,6 +5,12 @@ package import KeeperConfiguration
 
 /// Decides whether a request may use a route.
 struct Gatekeeper: Sendable {
+    /// The two parts of a console session, as the browser sent them.
+    struct Session {
+        let cookie: String
+        let proof: String
+    }
+
     let limiter: RateLimiter
     let sessions: Sessions
 
@@ -14,8 +20,7 @@ struct Gatekeeper: Sendable {
     /// Both call this, but it checks only client routes: the drop-in paths and the gateway do their own authentication.
     /// A check that applies to every caller belongs in `Requester.accept(as:)`.
     ///
-    /// `authorization` is the `Authorization` header, and `session` is the console's cookie. The header takes
-    /// precedence.
+    /// `authorization` is the `Authorization` header, which takes precedence over `session`.
     ///
     /// - Throws: 401 if the key is missing or invalid, 403 if the client lacks the permission, 400 for an unknown
     ///   parameter, or 429 if the client is over its rate limit.
@@ -23,7 +28,7 @@ struct Gatekeeper: Sendable {
         _ requester: Requester,
         to route: Route,
         authorization: String?,
-        session: String? = nil,
+        session: Session? = nil,
         initiator: Initiator,
         query: RequestParameters
     ) throws(APIError) -> Client? {
@@ -63,10 +68,11 @@ struct Gatekeeper: Sendable {
         return holder.client
     }
 
-    private func authenticate(session: String, from requester: Requester, isCrossSite: Bool) throws(APIError) -> Client
+    private func authenticate(session: Session, from requester: Requester, isCrossSite: Bool) throws(APIError) -> Client
     {
         let now = Date.now.unixSeconds
-        guard let holder = sessions.holder(of: session, in: requester.directory, at: now) else { throw .keyMissing }
+        let holder = sessions.holder(of: session.cookie, proof: session.proof, in: requester.directory, at: now)
+        guard let holder else { throw .keyMissing }
         // `SameSite` does not block requests from a page on another port or a sibling host.
         guard !isCrossSite else { throw APIError(.forbidden, .crossSite) }
         try requester.accept(as: holder)

@@ -1,4 +1,5 @@
 import Basics
+import HTTPTypes
 package import KeeperConfiguration
 import Storage
 
@@ -6,8 +7,12 @@ import Storage
 ///
 /// The value is `EXPIRY:SIGNATURE:CLIENT`. The signature also covers the key that was used to log in, so a session ends
 /// when that key expires or is revoked.
+///
+/// Browsers send a cookie to every port of its host (RFC 6265, 8.5), so the cookie alone grants nothing. It is bound to
+/// a random *proof*, which the console keeps in the storage of its own origin and sends in a header.
 package struct Sessions: Sendable {
     package static let cookieName = "wxkeeper_session"
+    static let proofHeader = HTTPField.Name("X-Wxkeeper-Session")!
     package static let lifetimeSeconds = 12 * 3600
     /// The permissions that a session can use.
     ///
@@ -44,22 +49,22 @@ package struct Sessions: Sendable {
     /// Returns the value of a new cookie.
     ///
     /// `now` is in Unix seconds.
-    package func issue(to holder: Directory.KeyHolder, at now: Int) -> String {
-        value(for: holder, expiry: now + Self.lifetimeSeconds)
+    package func issue(to holder: Directory.KeyHolder, proof: String, at now: Int) -> String {
+        value(for: holder, proof: proof, expiry: now + Self.lifetimeSeconds)
     }
 
     /// Returns the logged-in client, or nil if the cookie is forged or expired, or if the key is no longer valid.
-    func holder(of cookie: String, in directory: Directory, at now: Int) -> Directory.KeyHolder? {
+    func holder(of cookie: String, proof: String, in directory: Directory, at now: Int) -> Directory.KeyHolder? {
         let parts = cookie.split(separator: ":", maxSplits: 2)
         guard parts.count == 3, let expiry = Int(parts[0]), now < expiry else { return nil }
         guard let client = directory.client(id: String(parts[2])) else { return nil }
 
         let holders = client.keys.filter { $0.works(at: now) }.map { Directory.KeyHolder(client: client, key: $0) }
-        return holders.first { Crypto.isEqual(value(for: $0, expiry: expiry).utf8, cookie.utf8) }
+        return holders.first { Crypto.isEqual(value(for: $0, proof: proof, expiry: expiry).utf8, cookie.utf8) }
     }
 
-    private func value(for holder: Directory.KeyHolder, expiry: Int) -> String {
-        let signed = holder.key.digest + "\(expiry) \(holder.client.id)".utf8
+    private func value(for holder: Directory.KeyHolder, proof: String, expiry: Int) -> String {
+        let signed = holder.key.digest + "\(expiry) \(holder.client.id) \(proof)".utf8
         return "\(expiry):\(keyring.hmac(signed).hex):\(holder.client.id)"
     }
 }

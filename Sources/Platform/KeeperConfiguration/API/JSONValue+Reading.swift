@@ -40,8 +40,10 @@ extension JSONValue {
     /// - Throws: An error that lists every problem found.
     package func check(asApp id: AppID, after patch: JSONValue, in directory: Directory) throws(ConfigurationError) {
         let section = section(named: id.rawValue, in: "appid")
-        section.reader.subscriberNetworks = directory.configuration.node.subscriberNetworks
-        for other in directory.configuration.apps where other.id != id {
+        section.reader.allowsSubscriber = directory.allowsSubscriber
+        // The file may have taken one of the app's mirror keys since. That must not prevent unrelated changes.
+        let setsMirrors = patch.members["publish"] != nil
+        for other in directory.configuration.apps where setsMirrors && other.id != id {
             for mirror in other.mirrors {
                 section.reader.uniqueValues[.init(text: mirror.name, group: .mirrorKeys)] = "apps[\(other.id)].publish"
             }

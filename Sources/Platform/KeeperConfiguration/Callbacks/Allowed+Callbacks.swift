@@ -15,9 +15,13 @@ extension Allowed {
 
     package static let addressInSubscriberNetworks = Allowed(
         en: """
-            a URL with an IP address in node.subscriber-networks. Other hosts can be set only in the configuration file
+            a URL with an IP address in node.subscriber-networks or WXKEEPER_SUBSCRIBER_NETWORKS. Loopback and \
+            link-local addresses must be listed there explicitly. Host names can be used only in the configuration file
             """,
-        zh: "主机为 node.subscriber-networks 范围内 IP 地址的 URL；其他主机只能写在配置文件里"
+        zh: """
+            主机为 IP 地址的 URL，且在 node.subscriber-networks（或 WXKEEPER_SUBSCRIBER_NETWORKS）范围内。\
+            本机和链路本地地址必须单独列出，域名只能写在配置文件里
+            """
     )
 
     package static let singleReplier = Allowed.advice(

@@ -36,6 +36,9 @@ extension Subscriber {
             token: section.key("token").secret(minLength: CallbackSettings.minTokenLength) ?? callback.token,
             aesKey: Self.aesKey(in: section, mode: mode, inheriting: callback)
         )
+        if let url, !section.reader.allowsSubscriber(id, url) {
+            section.key("url").reject(allowed: .addressInSubscriberNetworks)
+        }
         self.mode = mode
         types = section.key("types").list(mayBeEmpty: false).compactMap { $0.name() }
         replies = section.key("replies").choice(of: Replies.allCases) ?? .never
@@ -47,7 +50,8 @@ extension Subscriber {
     private static func destination(in section: ConfigNode, of app: App) -> Destination {
         let client = section.key("client")
         guard client.hasValue else {
-            return url(section.key("url").required).map(Destination.url) ?? .client("")
+            let url = section.key("url").required.read(.subscriberURL) { try? HTTPURL($0) }
+            return url.map(Destination.url) ?? .client("")
         }
 
         if section.key("url").hasValue {
@@ -56,22 +60,6 @@ extension Subscriber {
         let id = client.name() ?? ""
         client.requireUnique(id, among: .subscribedClients(of: app.id.rawValue))
         return .client(id)
-    }
-
-    /// Reads a subscriber's URL, which must be within `node.subscriber-networks` if it comes from the API.
-    ///
-    /// An API caller must not be able to make a node post to arbitrary addresses. The API also requires an IP address
-    /// (or `localhost`), because a host name could later resolve to a different one.
-    private static func url(_ value: ConfigNode) -> HTTPURL? {
-        guard let url = value.read(.subscriberURL, { try? HTTPURL($0) }) else { return nil }
-        guard let networks = value.reader.subscriberNetworks else { return url }
-
-        let host = url.address.host == "localhost" ? "127.0.0.1" : url.address.host
-        guard let address = IPAddress(host), networks.contains(where: { $0.contains(address) }) else {
-            value.reject(allowed: .addressInSubscriberNetworks)
-            return nil
-        }
-        return url
     }
 
     private static func aesKey(

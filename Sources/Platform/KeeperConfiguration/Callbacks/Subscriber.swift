@@ -28,6 +28,14 @@ package struct Subscriber: Equatable, Sendable {
         case url(HTTPURL)
         /// The client with this id pulls the events.
         case client(String)
+
+        /// The URL without its query, which may contain a secret, or `client:ID`.
+        package var label: String {
+            switch self {
+            case .url(let url): url.description
+            case .client(let id): "client:\(id)"
+            }
+        }
     }
 
     /// The values of the `replies` setting.
@@ -39,6 +47,19 @@ package struct Subscriber: Equatable, Sendable {
         ///
         /// The subscriber sees each of WeChat's attempts, and has no queue.
         case only
+    }
+
+    /// Who added a subscriber through the API, or last changed its destination.
+    package struct Origin: Equatable, Codable, Sendable {
+        /// The id of the admin client, which may since have been revoked.
+        package let author: String
+        /// In Unix seconds.
+        package let time: Int
+
+        package init(author: String, time: Int) {
+            self.author = author
+            self.time = time
+        }
     }
 
     package let id: ID
@@ -56,6 +77,12 @@ package struct Subscriber: Equatable, Sendable {
     package var aesKey: Secret?
     /// Nil if the subscriber follows its app's mode.
     var mode: CallbackSettings.Mode?
+    /// Nil for a subscriber from the file.
+    package var origin: Origin?
+    /// Whether the URL was set through the API and is outside this node's `subscriber-networks`.
+    ///
+    /// The node keeps the subscriber's events, but does not send them.
+    package var isBlocked = false
 
     package init(id: ID, destination: Destination, token: Secret, aesKey: Secret?) {
         self.id = id

@@ -53,6 +53,7 @@ package final class Directory: Sendable {
             // The addresses of a revoked client no longer authorize keyless calls.
             if client.keys.allSatisfy(\.hasExpired) { continue }
             let networks = client.networks.isEmpty ? Network.allPrivate : client.networks
+            // `admin` does not count here. Nearly every node has an admin, which would open keyless calls by default.
             for permission in client.permissions {
                 networksByPermission[permission, default: []].formUnion(networks)
             }
@@ -68,7 +69,7 @@ package final class Directory: Sendable {
         }
 
         self.configuration = configuration
-        subscribers = configuration.apps.flatMap { $0.callback?.subscribers ?? [] }
+        subscribers = configuration.apps.flatMap(\.subscribers)
         self.holdersByDigest = holdersByDigest
         self.clientsByID = clientsByID
         self.networksByPermission = networksByPermission

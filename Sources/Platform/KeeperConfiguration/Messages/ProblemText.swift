@@ -48,6 +48,11 @@ extension ProblemText {
         zh: "所有用户都能读这个文件；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 400"
     )
 
+    package static let adminHasAllApps = ProblemText(
+        en: "this list is ignored, because an admin has all apps. Remove the list, or the admin permission",
+        zh: "管理员可以访问所有应用，该列表不起作用；请删除列表，或去掉 admin 权限"
+    )
+
     package static let plaintextListener = ProblemText(
         en: "keys and tokens are sent unencrypted. Set node.tls, or node.plaintext: true if you trust the network",
         zh: "密钥和 token 会以明文传输；请配置 node.tls，内网可信时也可以设置 node.plaintext: true"

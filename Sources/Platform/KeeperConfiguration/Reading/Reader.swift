@@ -25,8 +25,8 @@ final class Reader {
 
     /// Whether the values came from the API, in which case they must not refer to a file or a variable.
     var isFromAPI = false
-    /// The networks that subscriber URLs must point to, or nil for no restriction.
-    var subscriberNetworks: [Network]?
+    /// Whether a subscriber may have a URL.
+    var allowsSubscriber: (Subscriber.ID, HTTPURL) -> Bool = { _, _ in true }
 
     var errors: [Problem] = []
     var warnings: [Problem] = []

@@ -47,8 +47,12 @@ extension Client {
             section.key("can").reject(found: .adminForDefault, allowed: .separateAdminClient)
         }
         apps = Self.apps(section.key("apps").required(if: !isAdmin), isKnown: isKnown)
+        if isAdmin, apps != nil {
+            section.key("apps").warn(.adminHasAllApps)
+            apps = nil
+        }
         calls = section.key("calls").list(mayBeEmpty: false).compactMap(Self.pathPrefix)
-        if !permissions.contains(.call) {
+        if !can(.call) {
             section.key("calls").forbid(requiring: "can: [call]")
         }
 

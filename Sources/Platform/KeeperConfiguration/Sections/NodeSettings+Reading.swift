@@ -25,8 +25,7 @@ extension NodeSettings {
         publicTLS = section.key("public-tls").serverTLS(privateAuthorities: [])
         peersCA = authorities?.path
         trustedProxies = section.key("trusted-proxies").networks()
-        let networks = section.key("subscriber-networks")
-        subscriberNetworks = networks.hasValue ? networks.networks() : Network.allPrivate
+        subscriberNetworks = SubscriberNetworks(section.key("subscriber-networks", or: "WXKEEPER_SUBSCRIBER_NETWORKS"))
         inboxSize = section.key("inbox-size").size(megabytes: 1...65_536) ?? Self.defaultInboxSize
         state = Self.state(in: section, isEssential: cluster == nil)
 

@@ -8,7 +8,7 @@ package struct Client: Sendable, Equatable {
     /// See `docs/keys.md` for what each one allows.
     package enum Permission: String, Sendable, CaseIterable {
         case read, refresh, login, call, listen, observe, operate
-        /// Implies all other permissions, since an admin could grant them to itself.
+        /// Implies all other permissions and all apps, since an admin could grant them to itself.
         case admin
     }
 
@@ -22,11 +22,14 @@ package struct Client: Sendable, Equatable {
         package var expiry: Int?
         /// When the API created the key, in Unix seconds, or nil for a key from the file.
         package var createdAt: Int?
+        /// The id of the admin client that created the key, or nil for a key from the file.
+        package var createdBy: String?
 
-        package init(digest: [UInt8], expiry: Int? = nil, createdAt: Int? = nil) {
+        package init(digest: [UInt8], expiry: Int? = nil, createdAt: Int? = nil, createdBy: String? = nil) {
             self.digest = digest
             self.expiry = expiry
             self.createdAt = createdAt
+            self.createdBy = createdBy
         }
 
         /// Whether the key is valid at `time`, in Unix seconds.

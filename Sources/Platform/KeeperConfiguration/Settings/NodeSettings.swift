@@ -25,7 +25,7 @@ package struct NodeSettings: Sendable, Equatable {
     /// The load balancers whose `X-Forwarded-For` is trusted.
     package var trustedProxies: [Network]
     /// The networks that a subscriber URL must point to if it is set through the API.
-    package var subscriberNetworks: [Network]
+    package var subscriberNetworks: SubscriberNetworks
     /// The size limit for queued events and deduplication records, in bytes.
     package var inboxSize: Int
     /// The directory for the node's copy of the registry, and for a single node's tokens.

@@ -190,6 +190,21 @@ def logs_in_and_arrives_at_the_linked_view(operator):
     expect(operator.page.locator("#nodes tbody tr")).to_have_count(len(NODES))
 
 
+def keeps_a_session_that_the_cookie_alone_cannot_use(operator):
+    page = operator.page
+    (cookie,) = page.context.cookies()
+    assert requests.get(NODES[0] + "/status", cookies={cookie["name"]: cookie["value"]}).status_code == 401
+
+    page.reload()
+    page.wait_for_selector("#nodes")
+    with page.context.expect_page() as opened:
+        page.evaluate("open(location.href, '_blank', 'noopener')")
+    tab = opened.value
+    tab.get_by_role("link", name="/metrics").click()
+    expect(tab.locator("pre")).to_contain_text("wxkeeper_connections")
+    tab.close()
+
+
 def finds_the_client_that_used_up_the_quota(operator):
     operator.activate(operator.page.get_by_role("link", name=operator.localized("Usage by client", "查看各客户端用量")))
     used_up = operator.localized("Quota used up", "额度已用完")
@@ -324,6 +339,7 @@ def subscribes_and_discards_the_backlog(operator, appid):
     subprocess.run(push, env={**os.environ, **keys}, check=True)
     operator.open("callbacks")
     operator.expect_text("#subscribers", operator.localized("Cannot connect", "无法连接订阅方"))
+    operator.expect_text("#subscribers tbody", "admin")
     operator.expect_text("#events", "text")
     assert "confidential" not in operator.page.content()
     operator.check_no_overflow()
@@ -477,6 +493,7 @@ def main(browser):
     chinese = new_operator(browser, balancer_url, "zh", has_mouse=False, width=390, theme="dark")
     sees_that_the_scripts_cannot_be_loaded(chinese)
     logs_in_and_arrives_at_the_linked_view(chinese)
+    keeps_a_session_that_the_cookie_alone_cannot_use(chinese)
     assert not chinese.page.evaluate("isSecureContext")
     sees_that_the_balancer_blocks_a_path(chinese)
     perform_common_tasks(chinese, rid)

@@ -4,7 +4,7 @@ const preferences = browserStorage();
 export let isChinese = (preferences.language ?? navigator.language).startsWith("zh");
 
 /** If cookies are blocked, even accessing `localStorage` throws. */
-function browserStorage() {
+export function browserStorage() {
   try {
     return localStorage;
   } catch {

@@ -1,6 +1,6 @@
 // Sends requests to the node, and caches and polls the data for the current view.
 
-import { t } from "./language.js";
+import { browserStorage, t } from "./language.js";
 import { scheduleRender } from "./render.js";
 
 const READ_TIMEOUT_MS = 5000;
@@ -8,6 +8,10 @@ const CHANGE_TIMEOUT_MS = 30_000;
 
 /** The console's URL, including any path prefix. It omits credentials, which `fetch` rejects. */
 export const BASE_URL = location.origin + location.pathname.replace(/\/?$/, "/");
+
+/** Unlike the cookie, this storage is private to the console's port. All its tabs share it. */
+const storage = browserStorage();
+const PROOF_KEY = `session ${BASE_URL}`;
 
 const resources = new Map();
 let clockOffsetMs = 0;
@@ -40,6 +44,28 @@ export function withQuery(path, parameters) {
   return query ? `${path}?${query}` : path;
 }
 
+/** Saves the proof from a login. Nodes accept the session cookie only together with it. */
+export function saveProof(proof) {
+  storage[PROOF_KEY] = proof;
+}
+
+export function deleteProof() {
+  delete storage[PROOF_KEY];
+}
+
+function commonHeaders() {
+  return { "Accept-Language": t("en", "zh"), "X-Wxkeeper-Session": storage[PROOF_KEY] ?? "" };
+}
+
+/** Follows a link to one of the node's paths, and shows the response as text. A plain link would lack the proof. */
+export async function openWithSession(event) {
+  event.preventDefault();
+  const text = await fetch(event.currentTarget.href, { headers: commonHeaders() })
+    .then(response => response.text())
+    .catch(() => noResponseError().message);
+  location.assign(URL.createObjectURL(new Blob([text], { type: "text/plain; charset=utf-8" })));
+}
+
 /** Returns the parsed response body, or throws a `RequestError` with a message for the user. */
 export async function request(method, path, body, headers = {}) {
   let response;
@@ -48,7 +74,7 @@ export async function request(method, path, body, headers = {}) {
     response = await fetch(BASE_URL + path, {
       method,
       body: JSON.stringify(body),
-      headers: { "Accept-Language": t("en", "zh"), "Content-Type": "application/json", ...headers },
+      headers: { ...commonHeaders(), "Content-Type": "application/json", ...headers },
       signal: AbortSignal.timeout(method === "GET" ? READ_TIMEOUT_MS : CHANGE_TIMEOUT_MS),
     });
     result = await response.json();

@@ -1,11 +1,11 @@
-// Logging in and out. The session is a cookie that scripts cannot read, and the key is never stored.
+// Logging in and out. The session is a cookie that scripts cannot read, plus a proof. The key is never stored.
 
-import { dialog, showOutcome } from "../Parts/dialog.js";
+import { dialog } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
 import { formatMessage } from "../Parts/format.js";
 import { t } from "../Parts/language.js";
 import { render } from "../Parts/render.js";
-import { clearResources, request, RequestError } from "../Parts/requests.js";
+import { clearResources, deleteProof, request, RequestError, saveProof } from "../Parts/requests.js";
 import { clearStatus, status, statusError } from "../Parts/status.js";
 import { brand, languageButton, notice, small } from "../Parts/widgets.js";
 
@@ -67,7 +67,8 @@ async function logIn(event) {
   loginState = { isBusy: true };
   render();
   try {
-    await request("POST", "login", { key });
+    const { proof } = await request("POST", "login", { key });
+    saveProof(proof);
     await confirmSession();
     loginState = null;
   } catch (error) {
@@ -90,10 +91,8 @@ async function confirmSession() {
 }
 
 export async function logOut() {
-  try {
-    await request("POST", "logout", {});
-    requireLogin();
-  } catch (error) {
-    showOutcome(t("Could not log out", "退出失败"), formatMessage(error.message));
-  }
+  // This ends the session, even if no node is available to clear the cookie.
+  deleteProof();
+  requireLogin();
+  await request("POST", "logout", {}).catch(() => {});
 }

@@ -7,10 +7,10 @@ import { element, patch } from "../Parts/dom.js";
 import { formatTime } from "../Parts/format.js";
 import { t } from "../Parts/language.js";
 import { render, setRenderer } from "../Parts/render.js";
-import { BASE_URL } from "../Parts/requests.js";
+import { BASE_URL, openWithSession } from "../Parts/requests.js";
 import { focusView, handleRouteChange, href, route } from "../Parts/route.js";
 import { pollStatus, status, statusError, statusUpdatedAt } from "../Parts/status.js";
-import { badge, brand, button, icon, languageButton, link, loaded, notice, small } from "../Parts/widgets.js";
+import { badge, brand, button, icon, languageButton, loaded, notice, small } from "../Parts/widgets.js";
 import { appsView, appView } from "../Views/apps.js";
 import { callbacksView } from "../Views/callbacks.js";
 import { callsView } from "../Views/calls.js";
@@ -107,7 +107,9 @@ function sidebar(current) {
 function footer() {
   const node = status.node.name;
   const time = formatTime(statusUpdatedAt);
-  const links = ["status", "history", "metrics", "openapi.yaml"].map(path => link(BASE_URL + path, `/${path}`));
+  const links = ["status", "history", "metrics", "openapi.yaml"].map(path => {
+    return element("a", { href: BASE_URL + path, onclick: openWithSession }, `/${path}`);
+  });
   return element("footer", small(t(`Node ${node} · updated ${time}`, `节点 ${node} · 更新于 ${time}`)), links);
 }
 

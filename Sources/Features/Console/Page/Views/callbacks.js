@@ -14,7 +14,9 @@ import {
 
 const LATE_MS = 5 * MINUTE_MS;
 const RECENT_EVENT_COUNT = 20;
-const INBOX_PROBLEMS = ["events-waiting", "events-lost", "replies-failing", "inbox-filling", "inbox-failing"];
+const INBOX_PROBLEMS = [
+  "events-waiting", "events-lost", "replies-failing", "inbox-filling", "inbox-failing", "subscriber-blocked",
+];
 
 export function callbacksView() {
   const inbox = resource("inbox", "inbox", 1900);
@@ -50,6 +52,7 @@ function subscriberTable({ subscribers, error, spooled }) {
   const columns = [
     { title: t("Subscriber", "订阅方"), cell: subscriberCell, style: "wide" },
     { title: t("App", "应用"), cell: row => link(href("apps", row.appid), row.name ?? row.appid) },
+    { title: t("Set by", "设置人"), cell: originCell },
     { title: t("Backlog", "积压"), cell: backlogCell },
     { title: t("Oldest event", "最早的事件"), cell: row => row.oldest_at ? timeAgo(row.oldest_at) : "–" },
     { title: t("Last error", "最近的错误"), cell: lastErrorCell },
@@ -74,6 +77,12 @@ export function subscriberCell({ id, url, client, replies, types = [], removed }
   const destination = url ? code(url) : [t("Pulled by ", "拉取方："), link(href("clients", client), client)];
   const filter = types.length > 0 && small(formatList(types));
   return [element("b", id), " ", role && badge("accent", role), small(destination), filter];
+}
+
+/** Who added the subscriber, or last changed its destination. */
+function originCell({ set_by: author, set_at: time, removed }) {
+  if (removed) return "–";
+  return author ? [author, small(formatTime(time))] : t("Configuration file", "配置文件");
 }
 
 function backlogCell({ backlog, oldest_at: oldestAt, lost }) {

@@ -109,7 +109,7 @@ function clientTable(clients, usage) {
 function matchesClient(client, search) {
   if (!search) return true;
   const addresses = client.keys.flatMap(key => keyUses(key).map(use => use.address));
-  const words = [client.id, client.apps, client.can, addresses, client.keys.map(key => key.id)].flat();
+  const words = [client.id, client.apps, client.can, addresses, client.keys.map(key => key.id), issuers(client)].flat();
   return words.some(word => word.toLowerCase().includes(search));
 }
 
@@ -128,6 +128,12 @@ function compareClients(a, b) {
   }
 }
 
+/** The admins who created the client's valid keys, and have therefore seen them. */
+function issuers(client) {
+  const keys = client.keys.filter(key => key.created_by && key.state !== "expired");
+  return [...new Set(keys.map(key => key.created_by))];
+}
+
 function clientNameCell(client) {
   return [
     link(href("clients", client.id), element("b", client.id)),
@@ -135,6 +141,7 @@ function clientNameCell(client) {
     client.usesOldKey && badge("warning", t("Old key in use", "旧密钥仍在使用")),
     !hasValidKey(client) && badge("", t("No valid key", "密钥已失效")),
     client.id === status.client && badge("", t("You", "当前登录")),
+    issuers(client).length > 0 && small(t("Key issued by ", "密钥创建人："), formatList(issuers(client))),
   ];
 }
 

@@ -87,7 +87,8 @@ export function keyTable(client) {
 
 function keyNameCell(key) {
   const created = key.created_at && small(t("Created ", "创建于 "), formatTime(key.created_at));
-  return [element("span.muted", "ID "), code(key.id), created];
+  const issuer = key.created_by && small(t("Issued by ", "创建人："), key.created_by);
+  return [element("span.muted", "ID "), code(key.id), created, issuer];
 }
 
 function keyBadge(client, key) {

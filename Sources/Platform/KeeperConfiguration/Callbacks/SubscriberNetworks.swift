@@ -1,0 +1,57 @@
+import Basics
+
+/// `node.subscriber-networks`: where a node may post events for a subscriber that was set through the API.
+///
+/// Without this limit, an admin key could make a node send requests to anything that it can reach.
+package struct SubscriberNetworks: Equatable, Sendable {
+    private static let privateRanges = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"]
+        .compactMap { Network($0) }
+
+    /// Ranges whose services trust the node's machine.
+    ///
+    /// They must be listed explicitly. A wider network, such as `0.0.0.0/0`, does not include them.
+    private static let sensitiveRanges = [
+        // Loopback, and the wildcard addresses that Linux connects to it.
+        "127.0.0.0/8", "::1", "0.0.0.0/8", "::",
+        // Link-local addresses, where most clouds serve instance metadata.
+        "169.254.0.0/16", "fe80::/10",
+        // The other metadata addresses of Alibaba Cloud, AWS and Google Cloud.
+        "100.100.100.200", "fd00:ec2::254", "fd20:ce::254",
+    ].compactMap { Network($0) }
+
+    private let networks: [Network]
+
+    /// Reads a list, or the comma-separated value of a variable.
+    init(_ value: ConfigNode) {
+        if value.isFromVariable, let text = value.written {
+            let items = text.split(separator: ",").map { YAML(content: .text(String($0).trimmed)) }
+            networks = items.enumerated().compactMap { index, item in
+                value.item(at: index, item).read(.network) { Network($0) }
+            }
+        } else {
+            networks = value.hasValue ? value.networks() : Self.privateRanges
+        }
+    }
+
+    /// Whether the URL's host is an allowed IP address.
+    ///
+    /// Names other than `localhost` are never allowed, because they could later resolve to any address.
+    func allows(_ url: HTTPURL) -> Bool {
+        let host = url.address.host == "localhost" ? "127.0.0.1" : url.address.host
+        guard let address = IPAddress(host) else { return false }
+
+        let matches = networks.filter { $0.contains(address) }
+        guard let range = Self.sensitiveRanges.first(where: { $0.contains(address) }) else { return !matches.isEmpty }
+        return matches.contains { range.contains($0) }
+    }
+}
+
+extension CallbackSettings {
+    /// Sets `isBlocked` on the subscribers whose URLs are not allowed.
+    package mutating func blockSubscribers(outside networks: SubscriberNetworks) {
+        for (index, subscriber) in subscribers.enumerated() {
+            guard let url = subscriber.url else { continue }
+            subscribers[index].isBlocked = !networks.allows(url)
+        }
+    }
+}

@@ -1,0 +1,65 @@
+import Basics
+import FoundationEssentials
+import Glibc
+import KeeperConfiguration
+import NIOCore
+
+/// The running node that owns a state directory, which is the only server that may be sent the keys in it.
+///
+/// Any user of the machine can listen on another loopback port, or on the node's own port while it is stopped. So the
+/// node writes its address to a file, and holds a lock on that file until it exits.
+struct LocalNode {
+    private let address: HostPort
+
+    /// Returns nil unless the node is running.
+    init?(stateDirectory: String) {
+        let path = Self.path(in: stateDirectory)
+        // SAFETY: `open` only reads the path and does not retain it.
+        let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return nil }
+        defer { close(descriptor) }
+
+        let isLocked = flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK
+        guard isLocked, let contents = FileManager.default.contents(atPath: path) else { return nil }
+        guard let address = HostPort(String(utf8: contents)) else { return nil }
+        self.address = address
+    }
+
+    /// Records that this process is listening.
+    ///
+    /// If the file cannot be written, the commands ask for a key.
+    static func announce(_ node: NodeSettings) {
+        let resolved = try? SocketAddress.makeAddressResolvingHost(node.listen.host, port: node.listen.port)
+        guard let host = resolved?.ipAddress else { return }
+
+        // SAFETY: `open` only reads the path and does not retain it.
+        let descriptor = unsafe open(path(in: node.state), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else { return }
+        _ = Terminal.write(HostPort(host: host, port: node.listen.port).description, to: descriptor)
+        // The descriptor stays open, because closing it would release the lock.
+        flock(descriptor, LOCK_EX)
+    }
+
+    /// Returns the URL to use in place of `url`, or nil if `url` may lead to another server.
+    func confirm(_ url: HTTPURL) -> HTTPURL? {
+        guard url.address.port == address.port else { return nil }
+        guard url.address.host == "localhost" else { return listens(on: url.address.host) ? url : nil }
+
+        // `localhost` has two addresses, and another server may have the other one. With TLS, its certificate fails.
+        guard let host = ["127.0.0.1", "::1"].first(where: listens) else { return nil }
+        if url.isTLS { return url }
+        return try? HTTPURL("http://\(HostPort(host: host, port: address.port))\(url.path)")
+    }
+
+    private func listens(on host: String) -> Bool {
+        guard let own = IPAddress(address.host), let other = IPAddress(host) else { return false }
+        if own == other { return true }
+        // `::` accepts IPv4 connections too, but `0.0.0.0` does not accept IPv6.
+        let acceptsFamily = other.isIPv4 || !own.isIPv4
+        return own.isUnspecified && other.isLoopback && acceptsFamily
+    }
+
+    private static func path(in stateDirectory: String) -> String {
+        stateDirectory + "/address"
+    }
+}

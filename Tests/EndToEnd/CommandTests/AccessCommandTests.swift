@@ -1,0 +1,99 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@Suite(.serialized) struct AccessCommandTests {
+    @Test func `the lists and the history show what a revoked admin left behind`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            try await addAppWithCallbacks(on: machine)
+            for command in [
+                "wxkeeper client add thief --can admin >thief.key",
+                "wxkeeper app subscribe wxnew spy --to 'http://10.0.0.6/in?secret' --key-file thief.key",
+                "wxkeeper client add spare --apps all --key-file thief.key",
+                "wxkeeper client revoke thief",
+            ] {
+                try await machine.run(command).checked()
+            }
+
+            let lists = try await machine.run("wxkeeper app list && wxkeeper client list").checked()
+            #expect(lists.contains(/spy +wxnew +thief +\S+ +http:..10.0.0.6.in\n/))
+            #expect(lists.contains(/spare .* thief +thief/))
+            try await machine.waitUntil("wxkeeper history", prints: "thief added subscriber spy (http://10.0.0.6/in)")
+        }
+    }
+
+    @Test func `narrowing the subscriber networks pauses delivery, but allows other changes`() async throws {
+        let keys = SimulatedKeys(token: "theToken", aesKey: nil, receiver: "wxnew")
+        try await SimulatedSubscriber.run(keys: keys, behavior: SimulatedSubscriber.echo) { program in
+            try await Machine.with { machine in
+                try machine.configure()
+                try await machine.run("sed -i 's/id: a,/& subscriber-networks: [127.0.0.1],/' a.yaml").checked()
+                try await machine.serve()
+                try await addAppWithCallbacks(on: machine)
+                for command in [
+                    "wxkeeper app subscribe wxnew bot --to \(program.url) --replies true",
+                    "sed -i.wide 's/127.0.0.1]/10.0.0.1]/' a.yaml && wxkeeper reload --config a.yaml",
+                    "CALLBACK_TOKEN=theToken wxkeeper-lab push http://\(machine.address)/callback/wxnew hello",
+                    "echo \(appSecret) | wxkeeper app set-secret wxnew",
+                ] {
+                    try await machine.run(command).checked()
+                }
+                try await machine.waitUntil("wxkeeper status", prints: "stopped delivering to subscriber wxnew/bot")
+                #expect(program.messages.isEmpty)
+
+                try await machine.run("mv a.yaml.wide a.yaml && wxkeeper reload --config a.yaml").checked()
+                try await eventually("the event is delivered") { !program.messages.isEmpty }
+            }
+        }
+    }
+
+    @Test func `generated keys are sent only to their own running node`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let node = try await machine.serve()
+            try await machine.run("wxkeeper client list --url http://localhost:\(machine.port)").checked()
+            let otherPort = try await machine.run("wxkeeper client list --url \(machine.wechat.url)")
+            #expect(otherPort.errors.contains("sent only to the node"))
+
+            await node.kill()
+            #expect(try await machine.run("wxkeeper status").terminationStatus == .exited(69))
+
+            try await machine.serve("WXKEEPER_STATE=other wxkeeper serve --config a.yaml")
+            #expect(try await machine.run("wxkeeper status").errors.contains("sent only to the node"))
+        }
+    }
+
+    @Test(arguments: ["default", "admin --force"])
+    func `the commands still work after one generated key is revoked`(client: String) async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+
+            try await machine.run("wxkeeper client revoke \(client)").checked()
+
+            try await machine.run("wxkeeper token && wxkeeper history && wxkeeper client list").checked()
+        }
+    }
+
+    @Test func `adding a client with a role says what its program will get`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+
+            for (options, note) in [
+                ("a --role token --apps all", "gets a real token"), ("b --role gateway --apps all", "gets a pass"),
+                ("c --role monitor", "gets neither"), ("d --role admin", "all apps"),
+            ] {
+                #expect(try await machine.run("wxkeeper client add \(options)").errors.contains(note))
+            }
+        }
+    }
+
+    private func addAppWithCallbacks(on machine: Machine) async throws {
+        machine.wechat.put(SimulatedApp(id: "wxnew", secret: appSecret))
+        try await machine.run("echo \(appSecret) | wxkeeper app add wxnew").checked()
+        try await machine.run("echo theToken | wxkeeper app set-callback wxnew --token-file - --mode plain").checked()
+    }
+}
