@@ -278,6 +278,14 @@ groups:
           description: Calls are served, but missing from the call log and usage. See the console for the cause.
           runbook: docs/calls.md#where-it-is-kept
 
+      - alert: WxkeeperSubscriberBlocked
+        expr: max by (namespace, job) (wxkeeper_alarms{kind="subscriber-blocked"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'Subscribers that get no events because of node.subscriber-networks: {{ $value }}'
+          description: Allow their addresses and reload, or remove them.
+          runbook: docs/callbacks.md#when-something-is-wrong
+
       - alert: WxkeeperEventsWaiting
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="events-waiting"}) > 0
         labels: { severity: warning }

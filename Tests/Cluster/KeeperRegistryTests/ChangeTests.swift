@@ -264,6 +264,14 @@ import Testing
         #expect(fixture.registry.failures == [.unusable(.client("new"))])
     }
 
+    @Test mutating func `an app can still be changed after the file has taken its mirror key`() throws {
+        try fixture.make(.putApp("wx1", #"{"secret":"\#(appSecret)","publish":["wxjava-mp"]}"#))
+        let rival = "{ appid: wx2, secret: { value: \(appSecret) }, publish: [{ key: 'wx:access_token:wx1' }] }"
+        fixture.registry.file = Directory(try makeConfiguration(extraApps: rival))
+
+        #expect(fixture.outcome(of: try .putApp("wx1", #"{"name":"Shop"}"#)) == "accepted")
+    }
+
     // MARK: Admins
 
     @Test(arguments: ["[]", #"["wxfile"]"#]) mutating func `an admin has all apps`(apps: String) throws {
