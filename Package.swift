@@ -140,6 +140,7 @@ let package = Package(
                 .nioPosix, .systemPackage,
             ],
             path: "Sources/Platform/Storage",
+            resources: [.embedInCode("Redis/sweep.lua")],
             swiftSettings: settings
         ),
         .target(

@@ -20,6 +20,7 @@ package struct KeeperServer: Sendable {
 
     package let http: NodeServer
     package let gateway: Gateway
+    package let passes: PassIssuer
     package let callLog: CallLogService
     package let callbacks: CallbackService
 
@@ -51,7 +52,7 @@ package struct KeeperServer: Sendable {
         callLog = CallLogService(traffic: traffic, node: node, resources: resources)
         callbacks = CallbackService(broker: broker, node: node, resources: resources, logger: logger)
 
-        let passes = PassIssuer(keyring: node.keyring, formerSecret: formerSecret)
+        passes = PassIssuer(keyring: node.keyring, formerSecret: formerSecret)
         let authenticator = CallerAuthenticator(passes: passes, limiter: resources.limiter)
 
         var routes = TokenRoutes.all(

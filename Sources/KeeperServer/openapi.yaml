@@ -919,6 +919,25 @@ components:
         nodes: { type: array, items: { $ref: "#/components/schemas/Peer" } }
         nodes_missing: { type: array, items: { $ref: "#/components/schemas/Peer" } }
         apps: { type: array, items: { $ref: "#/components/schemas/Credential" } }
+        secondary_secret:
+          type: object
+          description: Present while a running node has a `cluster.secondary-secret`.
+          required: [needed, summary, needs, missing_on]
+          properties:
+            needed: { type: boolean, description: False only if it is known that nothing needs it. }
+            summary: { type: string }
+            advice: { type: string }
+            missing_on: { type: array, description: The running nodes that lack it., items: { type: string } }
+            needs:
+              type: array
+              items:
+                type: object
+                required: [code, summary]
+                properties:
+                  code: { type: string, enum: [unknown, writers, absent-members, data, passes] }
+                  summary: { type: string }
+                  nodes: { type: array, items: { type: string } }
+                  seconds_left: { type: integer }
         has_webhook: { type: boolean }
         listing: { type: object, required: [total, found, page, pages, limit], additionalProperties: { type: integer } }
         counters:

@@ -436,7 +436,7 @@ package struct Node: Sendable {
         }
 
         let isUpToDate = observeChanges(in: reply)
-        if isUpToDate, !reply.isLeaseForeign {
+        if isUpToDate, !reply.isLeaseForeign, lease.admission != .excluded {
             state.confirmedAt = sentAt
         }
         bringNextTickForward(isUpToDate: isUpToDate, lastSentAt: sentAt)
@@ -488,7 +488,7 @@ package struct Node: Sendable {
     }
 
     private mutating func observeRecords(_ ids: [CredentialID], in reply: StoreReply, sentAt: Instant) {
-        var hasForeignData = reply.isLeaseForeign
+        var hasForeignData = reply.isLeaseForeign || reply.hasForeignMembers || lease.admission == .excluded
         for (id, record) in zip(ids, reply.records) where credentials.contains(id) {
             if record?.isForeign == true {
                 hasForeignData = true

@@ -74,7 +74,7 @@ package struct Schedule: Equatable, Sendable {
     static let ineligiblePeriod = Duration.seconds(120)
 
     /// A node that has not ticked for this long counts as missing.
-    static let missingAfter = Duration.seconds(5)
+    package static let missingAfter = Duration.seconds(5)
 
     // MARK: The store
 

@@ -35,9 +35,6 @@ package protocol NodeAPI: Sendable {
     /// Whether the process is shutting down.
     var isDraining: Bool { get }
 
-    /// Returns an identifier for the token that is safe to display and is the same on every node.
-    func fingerprint(of token: Token) -> Fingerprint
-
     /// The root keyring, used to derive the keys for passes, sessions and messages between nodes.
     var keyring: Keyring { get }
 

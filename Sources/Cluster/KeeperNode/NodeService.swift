@@ -27,7 +27,6 @@ package final class NodeService: Sendable {
     let thread = TaskThread()
 
     private let name: NodeName
-    private let fingerprints: Keyring
     private let schedule: Schedule
     private let store: any Store
     private let registrar: Registrar
@@ -54,14 +53,13 @@ package final class NodeService: Sendable {
         let initial = registrar.state
         let configuration = initial.directory.configuration
         self.keyring = keyring
-        fingerprints = keyring.derived(for: "fingerprints \(configuration.clusterName)")
         self.store = store
         self.registrar = registrar
         name = configuration.node.id
         schedule = configuration.schedule
         processDetails = ProcessDetails(version: version)
 
-        let node = Self.makeNode(configuration, fingerprints: fingerprints)
+        let node = Self.makeNode(configuration)
         let isSingleNode = configuration.cluster == nil
         var snapshot = node.snapshot
         snapshot.isSingleNode = isSingleNode
@@ -81,12 +79,7 @@ package final class NodeService: Sendable {
             logger: logger
         )
         mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
-        inventories = InventoryMonitor(
-            initial.registry.file.configuration,
-            keyring: keyring,
-            peers: peers,
-            table: table
-        )
+        inventories = InventoryMonitor(initial.registry.file.configuration, peers: peers, table: table)
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
@@ -103,7 +96,6 @@ package final class NodeService: Sendable {
             weChat: weChat,
             peers: peers,
             directory: directory,
-            fingerprints: fingerprints,
             inventories: inventories,
             alarms: alarms,
             processDetails: processDetails,
@@ -186,9 +178,14 @@ package final class NodeService: Sendable {
         processDetails.recordReload()
     }
 
+    /// Sets what this node's heartbeats say about its cluster secrets.
+    func announce(_ secrets: SecretUse) {
+        processDetails.record(secrets)
+    }
+
     // MARK: Details
 
-    private static func makeNode(_ configuration: Configuration, fingerprints: Keyring) -> Node {
+    private static func makeNode(_ configuration: Configuration) -> Node {
         let me = Member(
             name: configuration.node.id,
             incarnation: .random(in: 1 ... .max),
@@ -198,10 +195,9 @@ package final class NodeService: Sendable {
             me: me,
             apps: configuration.apps.map(\.spec),
             schedule: configuration.schedule,
-            seed: .random(in: 0 ... .max)
-        ) {
-            fingerprints.fingerprint(of: $0)
-        }
+            seed: .random(in: 0 ... .max),
+            fingerprint: \.fingerprint
+        )
     }
 
     /// Runs the loop on the task's preferred executor.
@@ -272,11 +268,7 @@ extension NodeService: NodeAPI {
     }
 
     package func owner(of token: Token) -> AppID? {
-        table.owner(of: fingerprint(of: token))
-    }
-
-    package func fingerprint(of token: Token) -> Fingerprint {
-        fingerprints.fingerprint(of: token)
+        table.owner(of: token.fingerprint)
     }
 
     package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse {

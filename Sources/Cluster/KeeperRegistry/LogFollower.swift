@@ -27,7 +27,6 @@ struct LogFollower: Sendable {
     private var missingFromLog: Set<RegistryEntry.Name> = []
     /// The number of valid records up to `position`, including superseded ones.
     private var recordCount = 0
-    private var hasPreviousSecretRecords = false
 
     /// When the last successful synchronization ended.
     private var lastSuccess: ContinuousClock.Instant?
@@ -73,10 +72,6 @@ struct LogFollower: Sendable {
                 guard let entry = knownEntries[json] ?? RegistryEntry(json: json) else { continue }
                 merge(entry, into: &registry, changed: &changed)
             }
-            // The previous secret may be compromised, so trust it only during startup.
-            if lastSuccess == nil {
-                mergePreviousSecretRecords(page.previousSecretRecords, into: &registry, changed: &changed)
-            }
             position = page.end
             hasMore = page.hasMore
         }
@@ -89,7 +84,6 @@ struct LogFollower: Sendable {
         }
         missingFromLog = Set(registry.entries.keys)
         recordCount = 0
-        hasPreviousSecretRecords = false
     }
 
     private mutating func merge(
@@ -107,19 +101,6 @@ struct LogFollower: Sendable {
         }
     }
 
-    private mutating func mergePreviousSecretRecords(
-        _ records: [[UInt8]],
-        into registry: inout Registry,
-        changed: inout Set<RegistryEntry.Name>
-    ) {
-        for entry in records.compactMap(RegistryEntry.init(json:)) {
-            hasPreviousSecretRecords = true
-            if registry.merge(entry) {
-                changed.insert(entry.header.name)
-            }
-        }
-    }
-
     // MARK: Writing
 
     /// Writes one batch of the entries that are missing from the log.
@@ -132,17 +113,16 @@ struct LogFollower: Sendable {
         missingFromLog = missingFromLog.filter { registry.entries[$0] != nil }
 
         let needsCompaction = recordCount > 2 * registry.entries.count + Self.maxSurplus
-        let needsRewrite = needsCompaction || hasPreviousSecretRecords
-        guard needsRewrite || !missingFromLog.isEmpty else {
+        guard needsCompaction || !missingFromLog.isEmpty else {
             lastSuccess = .now
             stableSince = stableSince ?? .now
             return true
         }
 
-        // A rewrite keeps only the first batch. Every node, including this one, sees the rest as lost and writes it
+        // Compaction keeps only the first batch. Every node, including this one, sees the rest as lost and writes it
         // back.
-        let names = needsRewrite ? Set(registry.entries.keys) : missingFromLog
-        _ = try await log.append(Self.firstBatch(of: names, in: registry), at: position, isReplacing: needsRewrite)
+        let names = needsCompaction ? Set(registry.entries.keys) : missingFromLog
+        _ = try await log.append(Self.firstBatch(of: names, in: registry), at: position, isReplacing: needsCompaction)
         return false
     }
 

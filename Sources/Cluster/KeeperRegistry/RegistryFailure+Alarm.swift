@@ -87,13 +87,13 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    if cluster.secret or cluster.name has changed, set cluster.previous-secret to the old secret. \
+                    if cluster.secret or cluster.name has changed, set cluster.secondary-secret to the old secret. \
                     Otherwise, check the file's permissions or restore it from a backup. To leave a cluster, move the \
                     file elsewhere. Its apps are then lost and revoked keys become valid again, unless another node \
                     has a copy
                     """,
                 zh: """
-                    如果改过 cluster.secret 或 cluster.name，请把原来的密钥填入 cluster.previous-secret；\
+                    如果改过 cluster.secret 或 cluster.name，请把原来的密钥填入 cluster.secondary-secret；\
                     否则请检查文件权限，或从备份恢复。要让节点退出集群，请移走该文件；\
                     此后如果没有其他节点可供同步，其中的应用会丢失，已吊销的密钥会恢复有效
                     """

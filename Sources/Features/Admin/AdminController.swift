@@ -220,8 +220,8 @@ package struct AdminController: Sendable {
 
     private func document(of client: Client, in registry: Registry, keyUses: KeyUsesByDigest?) -> EntryDocument {
         EntryDocument(client, in: registry) { key in
-            let fingerprint = node.fingerprint(of: Token(key.digest.hex))
-            return KeyDocument(key, fingerprint: fingerprint, keyUses: keyUses?[key.digest, default: []])
+            let id = node.keyring.label(forHash: key.digest.hex)
+            return KeyDocument(key, id: id, keyUses: keyUses?[key.digest, default: []])
         }
     }
 }

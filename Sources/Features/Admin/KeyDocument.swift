@@ -36,10 +36,8 @@ package struct KeyDocument: Codable, Sendable {
 }
 
 extension KeyDocument {
-    private static let idLength = 8
-
-    init(_ key: Client.Key, fingerprint: Fingerprint, keyUses: [KeyUse]?) {
-        id = String(fingerprint.rawValue.prefix(Self.idLength))
+    init(_ key: Client.Key, id: String, keyUses: [KeyUse]?) {
+        self.id = id
         createdAt = key.createdAt.map(rfc3339(unixSeconds:))
         createdBy = key.createdBy
         seen = keyUses?.map { Use(address: $0.address.description, at: $0.at.rfc3339()) }

@@ -12,7 +12,7 @@ extension Keyring {
 
     /// Derives an opaque storage id from the fields.
     ///
-    /// Every node derives the same id.
+    /// The id depends on the primary secret, so readers must merge the rows from before and after a rotation.
     func id(of fields: [String]) -> String {
         hmac(fields.joined(separator: "\t").utf8).prefix(Self.idBytes).hex
     }

@@ -1,4 +1,5 @@
 package import Alarms
+import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 package import Logging
@@ -68,6 +69,24 @@ package final class Traffic: Sendable {
         await writer.flush()
         await background
         await store.close()
+    }
+
+    /// Re-encrypts the call log, the usage, and the records of where these clients' keys were used.
+    ///
+    /// It does nothing on a single node, which has only one secret.
+    package func reencrypt(for clients: [Client], in sweep: RedisSweep) async throws(StoreError) {
+        guard let redis = store as? RedisTrafficStore else { return }
+        for log in TrafficLog.allCases {
+            try await sweep.reencrypt(redis.key(of: log), with: keyring) { _ in log.context }
+        }
+        // A day expires `usageDays + 1` days after its last write.
+        let today = BeijingDay(of: .now).number
+        for number in (today - TrafficLimits.usageDays - 1)...today {
+            try await sweep.reencrypt(redis.usageRowsKey(day: number), with: keyring) { id in
+                UsageLabel.context(id: id, day: BeijingDay(number: number))
+            }
+        }
+        try await KeyUseStore(store: store, keyring: keyring).reencrypt(clients.flatMap(\.keys).map(\.digest))
     }
 
     /// Returns the cluster's most recent calls.

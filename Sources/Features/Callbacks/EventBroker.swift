@@ -83,7 +83,7 @@ package final class EventBroker: Sendable {
     /// - Parameters:
     ///   - folder: Where the outbox is kept.
     ///   - queue: Nil on a single node.
-    ///   - keyring: Encrypts events. Its secondary secrets are used to decrypt older events in the outbox.
+    ///   - keyring: Encrypts events. Its secondary secrets decrypt older events.
     ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
     package init(
         directory: CurrentDirectory,
@@ -133,7 +133,7 @@ package final class EventBroker: Sendable {
                 }
             }
             if isInUse {
-                group.addTask { await self.store.reencryptOutbox() }
+                group.addTask { try? await self.store.reencryptOutbox() }
             }
             group.addTask { await self.everySecond(self.store.renewClaims) }
             group.addTask { await self.everySecond(self.reconcile) }
@@ -365,6 +365,14 @@ package final class EventBroker: Sendable {
     /// - Throws: If Redis is unavailable.
     package func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> DiscardResult {
         try await monitor.discard(subscriber)
+    }
+
+    /// Re-encrypts the events in Redis and on this node's disk, and erases their old ciphertexts from the disk.
+    package func reencrypt(in sweep: RedisSweep) async throws(StoreError) {
+        guard isInUse else { return }
+        try await store.shared?.reencrypt(with: keyring, in: sweep)
+        try await store.reencryptOutbox()
+        try await store.outbox.eraseDeletedData()
     }
 
     // MARK: Background work

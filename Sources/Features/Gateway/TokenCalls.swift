@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import NIOCore
 import TokenAPI
 import WeChatAPI
@@ -76,7 +77,7 @@ struct TokenCalls: Sendable {
     /// alone. Without this check, the new account's token could be sent to the old account's server.
     private func currentCredential(of app: App) async throws(APIError) -> Credential {
         let credential = try await tokens.token(of: app)
-        let account = app.spec.account { tokens.fingerprint(of: $0) }
+        let account = app.spec.account(fingerprint: \.fingerprint)
         guard credential.account == account else {
             throw APIError(.serviceUnavailable, FetchFailure(.appRemoved).message, retryAfter: .seconds(1))
         }

@@ -28,7 +28,7 @@ package struct Keyring: Sendable, CustomReflectable {
     ///
     /// - Parameters:
     ///   - secret: The primary secret, which encrypts, decrypts and signs.
-    ///   - secondary: Secrets that only decrypt.
+    ///   - secondary: Secrets that only decrypt and verify.
     package init(_ secret: Secret, secondary: [Secret] = []) {
         keys = ([secret] + secondary).map { Keys(root: Array($0.reveal().utf8)) }
     }
@@ -52,12 +52,16 @@ package struct Keyring: Sendable, CustomReflectable {
     /// Use it to find values that need re-encrypting.
     package var secondary: Keyring? { keys.count > 1 ? Keyring(keys: Array(keys.dropFirst())) : nil }
 
+    /// One keyring for each secret, starting with the primary.
+    package var each: [Keyring] { keys.map { Keyring(keys: [$0]) } }
+
     /// Keeps the keys out of `print` and `dump`.
     package var customMirror: Mirror { Mirror(self, children: []) }
 
     /// Returns the 32-byte HMAC-SHA256 under the primary secret.
     ///
-    /// Always compare the result using `Crypto.isEqual`.
+    /// Always compare the result using `Crypto.isEqual`. It changes when the secret is rotated, so verify a signature
+    /// with `each` secret, and do not use it as an id that nodes must agree on.
     package func hmac(_ message: some Sequence<UInt8>) -> [UInt8] {
         Crypto.hmac(message, key: keys[0].signing)
     }
@@ -92,6 +96,17 @@ package struct Keyring: Sendable, CustomReflectable {
     package func decrypt(base64 text: String, context: String) -> [UInt8]? {
         guard let ciphertext = Data(base64Encoded: text) else { return nil }
         return decrypt([UInt8](ciphertext), context: context)
+    }
+
+    /// Re-encrypts the output of `encryptToBase64` with the primary secret.
+    ///
+    /// The length stays the same.
+    ///
+    /// Returns nil unless the text needs a secondary secret.
+    package func reencrypted(base64 text: String, context: String) -> String? {
+        guard let plaintext = secondary?.decrypt(base64: text, context: context) else { return nil }
+        let isCurrent = primary.decrypt(base64: text, context: context) != nil
+        return isCurrent ? nil : encryptToBase64(plaintext, context: context)
     }
 
     /// Encodes a value as JSON and encrypts it to Base64, or returns an empty string for nil.

@@ -8,6 +8,9 @@ extension StatusDocument {
     /// The output of `wxkeeper status`: problems first, followed by nodes and tokens.
     var terminalText: String {
         var paragraphs = problems.isEmpty ? [summary] : problems.map(\.terminalText)
+        if let secondarySecret {
+            paragraphs.append(secondarySecret.terminalText)
+        }
         paragraphs.append(nodesText)
         paragraphs.append(appsText)
         return paragraphs.joined(separator: "\n\n")
@@ -85,6 +88,16 @@ extension StatusDocument.Problem {
             lines.append(RemotePhrase.appsLabel.translated + appLabels.joined(separator: ", "))
         }
 
+        if let advice {
+            lines.append(RemotePhrase.adviceLabel.translated + advice)
+        }
+        return lines.joined(separator: "\n  ")
+    }
+}
+
+extension SecondarySecretDocument {
+    fileprivate var terminalText: String {
+        var lines = [summary] + needs.map { "- \($0.summary)" }
         if let advice {
             lines.append(RemotePhrase.adviceLabel.translated + advice)
         }

@@ -26,6 +26,8 @@ struct Keeper {
     private let reloader: Reloader
     /// Nil if the socket could not be created.
     private let reloadListener: ReloadListener?
+    /// Nil on a single node.
+    private let secretRotation: SecretRotation?
     private let drain: Duration
     private let shutdownTimeout: Duration
     private let logger: Logger
@@ -79,6 +81,13 @@ struct Keeper {
             limits: ConnectionLimits(budget),
             formerSecret: stores.formerSecret,
             logger: logger
+        )
+        secretRotation = await SecretRotation(
+            node: node,
+            stores: stores,
+            traffic: traffic,
+            broker: broker,
+            passes: server.passes
         )
 
         activeConfiguration = ActiveConfiguration(
@@ -136,6 +145,9 @@ struct Keeper {
         var services: [any Service] = [MemoryTrimmer(), reloader, ReloadSignal(reloader: reloader)]
         if let reloadListener {
             services.append(reloadListener)
+        }
+        if let secretRotation {
+            services.append(secretRotation)
         }
         if let timeout = Systemd.watchdogTimeout {
             services.append(Watchdog(node: node, timeout: timeout))

@@ -76,7 +76,13 @@ struct ServeCommand: AsyncParsableCommand {
         }
 
         do {
+            if let warning = try await SecretCheck.run(on: configuration) {
+                logger.log(warning)
+            }
             try await serve(configuration, logger: logger)
+        } catch let failure as SecretCheck.Failure {
+            logger.log(failure.message)
+            throw ExitCode(CommandError.Status.configuration.rawValue)
         } catch let copy as RegistryFile.Unusable {
             logger.log(.registryCopyUnusable(path: copy.path))
             throw ExitCode(CommandError.Status.configuration.rawValue)

@@ -18,9 +18,9 @@ struct Stores {
     /// The same store as `tokens`, or nil on a single node.
     let redis: RedisStore?
 
-    /// A keyring that holds only the current secret.
+    /// The configured secrets, or the one that a single node has generated.
     let keyring: Keyring
-    /// A keyring that can also decrypt events stored under previous secrets.
+    /// A keyring that can also decrypt events stored under `formerSecret`.
     let eventKeyring: Keyring
     /// The secret this node used before it joined a cluster.
     ///
@@ -40,7 +40,7 @@ struct Stores {
     }
 
     private init(for node: NodeSettings, in cluster: ClusterSettings, logger: Logger) {
-        keyring = Keyring(cluster.secret)
+        keyring = Keyring(cluster)
         let store = RedisStore(
             cluster: cluster.name,
             route: cluster.redis,
@@ -52,11 +52,10 @@ struct Stores {
         redis = store
         traffic = RedisTrafficStore(in: store.session)
         formerSecret = FileStore.secret(in: node.state)
-        eventKeyring = Keyring(cluster.secret, secondary: [cluster.previousSecret, formerSecret].compactMap(\.self))
+        eventKeyring = Keyring(cluster.secret, secondary: [cluster.secondarySecret, formerSecret].compactMap(\.self))
 
-        let registryKeyring = Keyring(cluster.secret, secondary: [cluster.previousSecret].compactMap(\.self))
-        registryLog = RegistryLog(in: store, cluster: cluster.name, keyring: registryKeyring)
-        registryCopy = RegistryFile(folder: node.state, cluster: cluster.name, keyring: registryKeyring)
+        registryLog = RegistryLog(in: store, cluster: cluster.name, keyring: keyring)
+        registryCopy = RegistryFile(folder: node.state, cluster: cluster.name, keyring: keyring)
     }
 
     private init(standalone node: NodeSettings, logger: Logger) throws(StoreError) {

@@ -35,6 +35,9 @@ struct CheckCommand: AsyncParsableCommand {
         for warning in configuration.warnings {
             Terminal.warn(warning.text(in: .user))
         }
+        if let warning = try await SecretCheck.run(on: configuration) {
+            Terminal.warn(warning.sentence(in: .user))
+        }
         try Terminal.print(CheckPhrase.valid.translated)
         try Terminal.print(summary(of: configuration).text)
         guard live else { return }

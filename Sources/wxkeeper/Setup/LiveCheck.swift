@@ -94,7 +94,7 @@ struct LiveCheck {
         case .running:
             throw CommandError(.configuration, conflict)
         case .stopped:
-            // This may be intentional, because changing the secret involves stopping all nodes.
+            // This may be intentional, if the old secret was lost.
             Terminal.warn(conflict.translated)
         case nil:
             break
@@ -110,7 +110,7 @@ struct LiveCheck {
         let store = RedisStore(
             cluster: cluster.name,
             route: cluster.redis,
-            keyring: Keyring(cluster.secret),
+            keyring: Keyring(cluster),
             logger: silentLogger
         )
         do throws(StoreError) {

@@ -9,7 +9,7 @@ extension RedisInspection {
         try await self.init(
             cluster: cluster.name,
             route: cluster.redis,
-            keyring: Keyring(cluster.secret),
+            keyring: Keyring(cluster),
             hasMirrors: hasMirrors,
             timeout: .seconds(5)
         )

@@ -27,13 +27,13 @@ private struct Harness {
     func run<Value>(
         _ node: String,
         secret: Secret = secret,
-        previous: Secret? = nil,
+        secondary: Secret? = nil,
         folder: String? = nil,
         _ body: (Registrar) async throws -> Value = { $0.state }
     ) async throws -> Value {
         let route = RedisRoute.address(RedisEndpoint(host: "127.0.0.1", port: redis.port))
         let store = RedisStore(cluster: "test", route: route, keyring: Keyring(secret), logger: LogRecorder().logger)
-        let keyring = Keyring(secret, secondary: [previous].compactMap(\.self))
+        let keyring = Keyring(secret, secondary: [secondary].compactMap(\.self))
         let copy = RegistryFile(
             folder: folder ?? "\(sandbox.path)/\(node)",
             cluster: "test",
@@ -226,34 +226,32 @@ extension Registrar.State {
         }
     }
 
-    @Test func `the previous secret is needed only once to migrate the local copy and Redis`() async throws {
+    @Test func `the secondary secret is needed only once to migrate the local copy`() async throws {
         try await Harness.with { harness in
             let next = Secret("the-next-secret-of-the-cluster")
             try await harness.run("a") { try await $0.commit(.putClient("shop")) }
             await #expect(throws: RegistryFile.Unusable.self) { try await harness.run("a", secret: next) }
 
-            #expect(try await harness.run("b", secret: next, previous: secret).has(client: "shop"))
-            #expect(try await harness.run("c", secret: next).has(client: "shop"))
-            #expect(try await !harness.run("d").has(client: "shop"))
+            #expect(try await harness.run("b", secret: next, secondary: secret).has(client: "shop"))
 
             await harness.redis.stop()
-            try await harness.run("a", secret: next, previous: secret)
+            try await harness.run("a", secret: next, secondary: secret)
             #expect(try await harness.run("a", secret: next).has(client: "shop"))
         }
     }
 
-    @Test func `reading the local copy after renaming the cluster requires the previous secret`() async throws {
+    @Test func `reading the local copy after renaming the cluster requires the secondary secret`() async throws {
         try await Harness.with { harness in
             try await harness.run("a") { try await $0.commit(.putClient("shop")) }
 
-            func contents(previous: Secret?) throws -> RegistryFile.Contents {
+            func contents(secondary: Secret?) throws -> RegistryFile.Contents {
                 let folder = harness.sandbox.path + "/a"
-                let keyring = Keyring(secret, secondary: [previous].compactMap(\.self))
+                let keyring = Keyring(secret, secondary: [secondary].compactMap(\.self))
                 return try RegistryFile(folder: folder, cluster: "next", keyring: keyring).read()
             }
 
-            #expect(throws: RegistryFile.Unusable.self) { try contents(previous: nil) }
-            #expect(try contents(previous: secret).records.count == 1)
+            #expect(throws: RegistryFile.Unusable.self) { try contents(secondary: nil) }
+            #expect(try contents(secondary: secret).records.count == 1)
         }
     }
 

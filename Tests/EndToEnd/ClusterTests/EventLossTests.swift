@@ -203,26 +203,6 @@ import WeChatSimulator
         }
     }
 
-    @Test func aBacklogSurvivesRotatingTheClusterSecret() async throws {
-        try await CallbackFixture.with(behavior: Self.isDown) { fixture in
-            let node = fixture.cluster.nodes[0]
-            let messages = try await fixture.pushMany(5)
-            let old = #"secret: { value: "\#(fixture.cluster.plan.clusterSecret)" }"#
-            let previous = "\n  previous-\(old)"
-            try await node.stop()
-            try node.configure(replacing: "name: lab", with: "name: renamed")
-            try node.configure(replacing: old, with: "secret: { value: \(Crypto.randomBytes(20).hex) }\(previous)")
-            try await node.start()
-            try await eventually(node.http, shows: #""backlog":5,"client":"worker""#, at: "/inbox")
-
-            try await node.stop()
-            try node.configure(replacing: previous, with: "")
-            try await fixture.cluster.redis.run("FLUSHDB")
-            try await node.start()
-            try await fixture.expectDelivery(messages)
-        }
-    }
-
     @Test func queuedEventsDoNotKeepRedisBusy() async throws {
         let arrivalCount = Atomic(0)
         let hangs: SimulatedSubscriber.Behavior = { _ in
@@ -293,7 +273,7 @@ extension Cluster {
 extension CallbackFixture {
     /// Pushes distinct messages to the nodes round robin, and returns them once all are acknowledged.
     @discardableResult
-    fileprivate func pushMany(
+    func pushMany(
         _ count: Int,
         at nodes: [Int]? = nil,
         padding: Int = 0,
@@ -310,7 +290,7 @@ extension CallbackFixture {
     }
 
     /// Brings both subscribers back, and waits until they have the messages and no backlog is left.
-    fileprivate func expectDelivery(_ messages: Set<String>) async throws {
+    func expectDelivery(_ messages: Set<String>) async throws {
         try await expectPushDelivery(messages)
         _ = try await pull(until: messages)
         try await waitUntilProgramHasNoBacklog()

@@ -157,7 +157,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aNodeWithTheWrongClusterSecretIsNotReadyAndReportsWhy() async throws {
+    @Test func aNodeWithTheWrongClusterSecretReportsItAndNeverLeads() async throws {
         try await withCluster { cluster in
             let secret = cluster.plan.clusterSecret
             let misconfigured = try await cluster.follower()
@@ -167,6 +167,14 @@ import WeChatSimulator
 
             try await eventually(misconfigured.http, shows: "cluster.secret")
             #expect(try await misconfigured.http.get("/readyz").status == 503)
+
+            for node in cluster.nodes where node !== misconfigured {
+                try await node.stop()
+            }
+            let entry = { try await cluster.redis.run("HGET", cluster.redisKey("nodes"), misconfigured.name) }
+            let lastTick = try await entry()
+            try await eventually("the node ticks again") { try await entry() != lastTick }
+            #expect(try await cluster.redis.run("HGET", cluster.redisKey("lease"), "node") == "")
         }
     }
 

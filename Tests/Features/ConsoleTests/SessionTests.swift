@@ -136,6 +136,16 @@ import Testing
         #expect(sessions.holder(of: cookie, proof: "p", in: Directory(configuration), at: 1000) == nil)
     }
 
+    @Test func `a session stays valid under the secondary secret`() throws {
+        let directory = Directory(try Configuration(yaml: configuration))
+        let holder = try #require(directory.holder(ofKey: "watcher-key"))
+        let cookie = Sessions(keyring: Keyring(Secret("old"))).issue(to: holder, proof: "p", at: 0)
+
+        let swapped = Sessions(keyring: Keyring(Secret("new"), secondary: [Secret("old")]))
+
+        #expect(swapped.holder(of: cookie, proof: "p", in: directory, at: 0) != nil)
+    }
+
     /// Logs in and returns the headers that the console would send afterwards.
     private func logIn(as client: String, at node: TestServer) async throws -> (cookie: String, proof: String) {
         let reply = try await node.post("/login", #"{"key":"\#(client)-key"}"#, headers: [json])

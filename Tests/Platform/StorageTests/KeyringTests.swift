@@ -22,6 +22,13 @@ import Testing
         #expect(both.primary.decrypt(encrypted, context: "c") == nil)
     }
 
+    @Test func `only text that needs a secondary secret is re-encrypted`() throws {
+        let text = try #require(both.reencrypted(base64: old.encryptToBase64([1], context: "c"), context: "c"))
+
+        #expect(new.decrypt(base64: text, context: "c") == [1])
+        #expect(both.reencrypted(base64: text, context: "c") == nil)
+    }
+
     @Test func `only the primary secret encrypts and signs`() {
         #expect(new.decrypt(both.encrypt([1], context: "c"), context: "c") == [1])
         #expect(both.hmac([1]) == new.hmac([1]))

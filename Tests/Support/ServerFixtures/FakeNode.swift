@@ -55,7 +55,7 @@ final class FakeNode: NodeAPI {
         node.confirmedAt = .seconds(100)
         node.lastEventAt = .seconds(100)
 
-        let specs = configuration.apps.flatMap { [keyring] app in app.spec.credentials { keyring.fingerprint(of: $0) } }
+        let specs = configuration.apps.flatMap { $0.spec.credentials(fingerprint: \.fingerprint) }
         let snapshot = Snapshot(node: node, credentials: specs.map { CredentialState(spec: $0) })
         current = Mutex(State(snapshot: snapshot))
         for spec in specs {
@@ -94,7 +94,7 @@ final class FakeNode: NodeAPI {
                 version: 1,
                 epoch: 7,
                 token: Token(token),
-                fingerprint: keyring.fingerprint(of: Token(token)),
+                fingerprint: Token(token).fingerprint,
                 earlier: [],
                 lifetime: .seconds(7200),
                 fetchedAt: .origin,
@@ -165,10 +165,6 @@ final class FakeNode: NodeAPI {
         if let reading = credential.reading(staleAt: state.staleAt, at: now) { return .token(reading) }
         let wait = credential.nextAttempt.map { $0 - now } ?? .seconds(1)
         return .missing(credential.lastFailure.map(Unavailability.fetchFailed), retryAfter: wait)
-    }
-
-    func fingerprint(of token: Token) -> Fingerprint {
-        keyring.fingerprint(of: token)
     }
 
     func owner(of token: Token) -> AppID? {

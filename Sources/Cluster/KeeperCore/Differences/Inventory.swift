@@ -34,7 +34,9 @@ package struct Inventory: Equatable, Codable, Sendable {
     /// A hash of the whole inventory, sent with every tick.
     package var digest: Fingerprint
 
-    /// Creates an inventory from hashes that the shell has keyed with the cluster secret.
+    /// Creates an inventory from hashes of the settings.
+    ///
+    /// They cover secrets, so never display them.
     package init(items: [Item: [Aspect: Fingerprint]], digest: Fingerprint) {
         self.items = items
         self.digest = digest

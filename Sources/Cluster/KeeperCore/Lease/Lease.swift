@@ -19,6 +19,7 @@ struct Lease {
     private(set) var acquirableAt = Instant.never
     /// Whether the store shows this node as holder although it has resigned.
     private(set) var needsRelease = false
+    private(set) var admission = Admission.undecided
 
     private var isMine = false
     private var heartbeat = Heartbeat.missing
@@ -37,7 +38,7 @@ struct Lease {
     ///
     /// If `defers` is true, the node leaves a released lease to other nodes, but still takes an expired one.
     func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
-        guard now >= cooldownEnd else { return }
+        guard now >= cooldownEnd, admission != .excluded else { return }
         tick.highestEpoch = epoch
 
         let isEligible = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
@@ -54,6 +55,7 @@ struct Lease {
     /// Updates the lease from the store's reply to a tick.
     /// - Returns: whether this node has begun a new term.
     mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) -> Bool {
+        admission.observe(reply)
         guard reply.holder?.incarnation == context.incarnation else {
             follow(reply, &context)
             return false

@@ -20,6 +20,8 @@ package struct Member: Hashable, Codable, Sendable {
     package var appsDigest: UInt64 = 0
     /// `Inventory.digest`, set by the shell.
     package var inventoryDigest: Fingerprint?
+    /// Set by the shell, and nil on a single node.
+    package var secrets: SecretUse?
     /// Whether the node serves a provisional credential, which is not in the store (see `Duty`).
     var hasProvisional = false
     /// False for a while after the node failed to reach WeChat, or WeChat rejected its IP address.

@@ -23,6 +23,8 @@ package struct StoreReply: Equatable, Sendable {
     package var holder: Member?
     /// The list of nodes before the tick, sorted by name.
     package var members: [SeenMember] = []
+    /// Whether another running node is missing from `members` because its entry cannot be decrypted.
+    package var hasForeignMembers = false
     /// The records that changed after the tick's cursor, oldest first.
     package var changes: [CredentialID] = []
     /// The position of the last change in `changes` or, if that is empty, of the store's newest change.

@@ -25,7 +25,7 @@ package struct NodeName: Name {
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// Identifies a token without revealing it: 16 hexadecimal digits of an HMAC-SHA256 keyed with the cluster secret.
+/// Identifies a token, an account or a setting: 16 hexadecimal digits of a hash that the shell computes.
 package struct Fingerprint: Name {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }

@@ -2,7 +2,6 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperStore
 import Localization
-import Storage
 import WeChatAPI
 
 /// Performs the core's I/O with the store, WeChat and other nodes.
@@ -11,7 +10,6 @@ struct ActionPerformer: Sendable {
     let weChat: WeChatAPI
     let peers: PeerClient
     let directory: CurrentDirectory
-    let fingerprints: Keyring
     let inventories: InventoryMonitor
     let alarms: NodeAlarms
     let processDetails: ProcessDetails
@@ -75,7 +73,7 @@ struct ActionPerformer: Sendable {
     /// serve it. A probe would send the old account's token to the new account's server.
     private func app(_ id: AppID, expectingAccount plannedAccount: Fingerprint?) -> App? {
         guard let app = directory[id] else { return nil }
-        let account = app.spec.account { fingerprints.fingerprint(of: $0) }
+        let account = app.spec.account(fingerprint: \.fingerprint)
         return account == plannedAccount ? app : nil
     }
 

@@ -1,7 +1,6 @@
 import Basics
 import KeeperConfiguration
 import KeeperCore
-import Storage
 
 extension Inventory {
     private static let labelKeys = ["name", "kind"]
@@ -11,16 +10,16 @@ extension Inventory {
     ///
     /// List order and where secrets are stored do not affect the result. An app's `name` and `kind` are left out, since
     /// they are only labels.
-    init(apps: [App], clients: [Client], keyring: Keyring) {
+    init(apps: [App], clients: [Client]) {
         func hash(_ settings: [String: JSONValue]) -> Fingerprint {
-            keyring.inventoryHash(of: [JSONValue.mapping(settings).canonicalText])
+            Fingerprint(hashing: JSONValue.mapping(settings).canonicalText)
         }
 
         var items: [Item: [Aspect: Fingerprint]] = [:]
         for app in apps {
             let settings = app.settings(withSecrets: true).members.filter { !Self.labelKeys.contains($0.key) }
             items[.app(app.id)] = [
-                .secret: keyring.inventoryHash(of: [app.secret.reveal()]),
+                .secret: Fingerprint(unordered: [app.secret.reveal()]),
                 .settings: hash(settings.filter { $0.key != "secret" }),
             ]
         }
@@ -28,7 +27,7 @@ extension Inventory {
             let settings = client.settings.members
             let keys = client.keys.map { "\($0.digest.hex) until \($0.expiry ?? .max)" }
             items[.client(client.id)] = [
-                .keys: keyring.inventoryHash(of: keys),
+                .keys: Fingerprint(unordered: keys),
                 .permissions: hash(settings.filter { Self.permissionKeys.contains($0.key) }),
                 .settings: hash(settings.filter { !Self.permissionKeys.contains($0.key) }),
             ]
@@ -37,7 +36,13 @@ extension Inventory {
         let allHashes = items.flatMap { item, hashes in
             hashes.map { aspect, hash in "\(item.name) \(aspect.rawValue) \(hash)" }
         }
-        self.init(items: items, digest: keyring.inventoryHash(of: allHashes))
+        self.init(items: items, digest: Fingerprint(unordered: allHashes))
+    }
+}
+
+extension Fingerprint {
+    fileprivate init(unordered values: [String]) {
+        self.init(hashing: values.sorted().joined(separator: "\n"))
     }
 }
 

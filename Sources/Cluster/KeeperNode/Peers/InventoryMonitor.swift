@@ -1,6 +1,5 @@
 import KeeperConfiguration
 import KeeperCore
-import Storage
 import Synchronization
 import Threads
 
@@ -17,10 +16,10 @@ final class InventoryMonitor: Sendable {
         let clients: [Client]
         let digest: Fingerprint
 
-        init(_ configuration: Configuration, keyring: Keyring) {
+        init(_ configuration: Configuration) {
             apps = configuration.apps
             clients = configuration.clients
-            digest = Inventory(apps: apps, clients: clients, keyring: keyring).digest
+            digest = Inventory(apps: apps, clients: clients).digest
         }
     }
 
@@ -38,13 +37,11 @@ final class InventoryMonitor: Sendable {
     private static let period = Duration.seconds(1)
 
     private let source: Mutex<Source>
-    private let keyring: Keyring
     private let peers: PeerClient
     private let table: ReadTable
 
-    init(_ configuration: Configuration, keyring: Keyring, peers: PeerClient, table: ReadTable) {
-        self.keyring = keyring.derived(for: "inventory \(configuration.clusterName)")
-        source = Mutex(Source(configuration, keyring: self.keyring))
+    init(_ configuration: Configuration, peers: PeerClient, table: ReadTable) {
+        source = Mutex(Source(configuration))
         self.peers = peers
         self.table = table
     }
@@ -57,12 +54,12 @@ final class InventoryMonitor: Sendable {
     /// - Complexity: O(n) in the number of apps and clients.
     var inventory: Inventory {
         let source = source.withLock { $0 }
-        return Inventory(apps: source.apps, clients: source.clients, keyring: keyring)
+        return Inventory(apps: source.apps, clients: source.clients)
     }
 
     /// Switches to the apps and clients from a reloaded configuration.
     func configure(_ configuration: Configuration) {
-        let next = Source(configuration, keyring: keyring)
+        let next = Source(configuration)
         source.withLock { $0 = next }
     }
 

@@ -137,6 +137,26 @@ package final class RedisStore: Store {
         }
     }
 
+    // MARK: Rotating the secret
+
+    /// Returns the running nodes whose entries can be decrypted, without joining the cluster.
+    package func runningMembers(before deadline: ContinuousClock.Instant) async throws(StoreError) -> [Member] {
+        do {
+            let reply = try await runner.runInBackground(runner.scripts.listNodes(), before: deadline)
+            return try runner.scripts.members(in: reply).filter { !$0.isMissing }.map(\.member)
+        } catch {
+            throw StoreError(error)
+        }
+    }
+
+    /// Re-encrypts the tokens and tickets of these apps and of removed ones, the list of nodes and the history.
+    ///
+    /// Versions and open calls stay as they are, so the protocol sees no change.
+    package func reencrypt(_ apps: [AppSpec], in sweep: RedisSweep) async throws(StoreError) {
+        let ids = apps.flatMap { app in [CredentialID(app.id)] + app.tickets.map { CredentialID(app.id, ticket: $0) } }
+        try await runner.scripts.reencrypt(ids, in: sweep)
+    }
+
     // MARK: Background work
 
     /// Listens for hints, follows the master, enforces the budget, and warns about risky settings.

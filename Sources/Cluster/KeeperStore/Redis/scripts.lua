@@ -273,6 +273,8 @@ function scripts.confirm(callID)
   return 1
 end
 
+scripts.listNodes = readNodes
+
 function scripts.append(entry, capacity)
   checkType(ownKey, 'list')
   redis.call('LPUSH', ownKey, entry)

@@ -46,7 +46,7 @@ package final class RegistryFile: Sendable {
     /// - Parameters:
     ///   - folder: The node's state directory.
     ///   - cluster: The cluster name; nil for a single node.
-    ///   - keyring: Its secondary secret is `cluster.previous-secret`.
+    ///   - keyring: Its secondary secret is `cluster.secondary-secret`.
     package init(folder: String, cluster: String? = nil, keyring: Keyring) {
         self.folder = folder
         self.cluster = cluster ?? ""
@@ -56,7 +56,7 @@ package final class RegistryFile: Sendable {
     /// Reads the file, blocking the calling thread.
     ///
     /// A cluster node also accepts a file that it wrote as a single node, or one that it wrote with
-    /// `cluster.previous-secret` under any cluster name.
+    /// `cluster.secondary-secret` under any cluster name.
     package func read() throws(Unusable) -> Contents {
         let path = "\(folder)/\(Self.name)"
         guard FileManager.default.fileExists(atPath: path) else { return Contents() }
@@ -88,6 +88,14 @@ package final class RegistryFile: Sendable {
             let encrypted = keyring.derived(for: Self.purpose(of: cluster)).encrypt(plain, context: Self.name)
             try OpenFile.replace(Self.name, in: folder, with: Data(header.utf8) + Data(encrypted))
         }
+    }
+
+    /// Throws if the file has not been saved with the primary secret yet, which a node does when it starts.
+    ///
+    /// It blocks the calling thread.
+    package func requirePrimarySecret() throws(StoreError) {
+        let contents = try? read()
+        guard contents?.needsSaving == false else { throw .rejected(.file(.inaccessible, path: folder)) }
     }
 
     /// Writes a small test file, and throws if that fails.

@@ -21,10 +21,8 @@ package struct RegistryLog: Sendable {
     package struct Page: Sendable {
         /// Whether the page begins with the first record, either as requested or because the position did not match.
         package let isFromStart: Bool
-        /// The records that were encrypted with the cluster's secret.
-        package var records: [[UInt8]] = []
-        /// The records that were encrypted with `cluster.previous-secret`.
-        package var previousSecretRecords: [[UInt8]] = []
+        /// The records that could be decrypted.
+        package let records: [[UInt8]]
         package let end: Position
         package let hasMore: Bool
     }
@@ -51,19 +49,12 @@ package struct RegistryLog: Sendable {
 
         let isFromStart = start == 0
         let endLength = (isFromStart ? 0 : position.length) + encryptedRecords.count
-        var page = Page(
+        return Page(
             isFromStart: isFromStart,
+            records: encryptedRecords.compactMap { keyring.decrypt(base64: $0.text, context: Self.context) },
             end: Position(length: endLength, mark: result[2].text),
             hasMore: endLength < length
         )
-        for encrypted in encryptedRecords {
-            if let record = keyring.primary.decrypt(base64: encrypted.text, context: Self.context) {
-                page.records.append(record)
-            } else if let record = keyring.secondary?.decrypt(base64: encrypted.text, context: Self.context) {
-                page.previousSecretRecords.append(record)
-            }
-        }
-        return page
     }
 
     /// Appends records atomically, provided that the list still ends at `position`.
@@ -82,6 +73,13 @@ package struct RegistryLog: Sendable {
         let encrypted = records.map { keyring.encryptToBase64($0, context: Self.context) }
         let script = runner.scripts.appendToRegistry(encrypted, at: position, isReplacing: isReplacing)
         return try await run(script) == .integer(1)
+    }
+
+    /// Re-encrypts all records, including superseded ones.
+    ///
+    /// Readers then start over, as they do after a compaction.
+    package func reencrypt(in sweep: RedisSweep) async throws(StoreError) {
+        try await sweep.reencrypt(runner.scripts.keys.registry, with: keyring) { _ in Self.context }
     }
 
     private func run(_ script: ScriptCall) async throws(StoreError) -> RedisReply {

@@ -2,6 +2,7 @@ import HTTPServer
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import WeChatAPI
 
 /// Serves tokens and tickets to application servers, and accepts their reports of rejected tokens.
@@ -32,7 +33,7 @@ struct TokenController: Sendable {
         let token = Token(try body.require("access_token", maxBytes: Self.maxReportedTokenBytes))
         try limiter.admit(client, .reports)
 
-        let reason = RefreshRequest.Reason.report(tokens.fingerprint(of: token))
+        let reason = RefreshRequest.Reason.report(token.fingerprint)
         let result = try await tokens.refresh(app, because: reason, for: client, from: context.requester)
         return Response(response(with: result.reading, as: "access_token", of: app, after: result))
     }

@@ -58,10 +58,6 @@ package final class Tokens: Sendable {
         node.owner(of: token)
     }
 
-    package func fingerprint(of token: Token) -> Fingerprint {
-        node.fingerprint(of: token)
-    }
-
     /// Asks the leader for a new token, and waits up to `Schedule.maxRefreshWait`.
     package func refresh(
         _ app: App,

@@ -4,6 +4,14 @@ import Storage
 
 /// Stores when and where each key was last used, indexed by key digest.
 struct KeyUseStore {
+    private struct StoredUses {
+        let digest: [UInt8]
+        let text: String
+        let uses: [KeyUse]
+    }
+
+    private static let maxMergeAttempts = 10
+
     let store: any TrafficStore
     let keyring: Keyring
 
@@ -12,14 +20,27 @@ struct KeyUseStore {
     /// Keys that have never been used are omitted.
     func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [KeyUse]] {
         var found: [[UInt8]: [KeyUse]] = [:]
-        for chunk in digests.chunks {
-            let texts = try await store.keyUses(of: chunk.map(id))
-            for (digest, text) in zip(chunk, texts) {
-                let keyUses = decrypt(text, of: digest)
-                found[digest] = keyUses.isEmpty ? nil : keyUses
+        // Read the secondary secret's records first, because `reencrypt` may be moving them.
+        for secret in keyring.each.reversed() {
+            for record in try await KeyUseStore(store: store, keyring: secret).records(of: digests) {
+                found[record.digest] = KeyUse.latest(of: found[record.digest, default: []] + record.uses)
             }
         }
         return found
+    }
+
+    /// Moves the keys' records from their ids under the secondary secret to those under the primary.
+    func reencrypt(_ digests: [[UInt8]]) async throws(StoreError) {
+        guard let secondary = keyring.secondary else { return }
+        let old = KeyUseStore(store: store, keyring: secondary)
+        for record in try await old.records(of: digests) {
+            var updates = [record.digest: record.uses]
+            for _ in 1...Self.maxMergeAttempts where !updates.isEmpty {
+                try await merge(&updates)
+            }
+            guard updates.isEmpty else { throw .timedOut }
+            _ = try await store.replace([KeyUsesReplacement(id: old.id(of: record.digest), old: record.text, new: "")])
+        }
     }
 
     /// Merges usage records into the store and removes them from `updates`.
@@ -40,6 +61,16 @@ struct KeyUseStore {
                 updates[digest] = nil
             }
         }
+    }
+
+    /// Reads the records that are stored under the primary secret's ids.
+    private func records(of digests: [[UInt8]]) async throws(StoreError) -> [StoredUses] {
+        var records: [StoredUses] = []
+        for chunk in digests.chunks {
+            let texts = try await store.keyUses(of: chunk.map(id))
+            records += zip(chunk, texts).map { StoredUses(digest: $0, text: $1, uses: decrypt($1, of: $0)) }
+        }
+        return records.filter { !$0.uses.isEmpty }
     }
 
     private func id(of digest: [UInt8]) -> String { keyring.id(of: ["seen", digest.hex]) }

@@ -142,7 +142,9 @@ package struct RedisTrafficStore: TrafficStore {
 
     func key(of log: TrafficLog) -> String { "\(prefix)calls:\(log.rawValue)" }
 
-    func usageKeys(day: Int) -> [String] { ["\(prefix)usage:\(day)", "\(prefix)usage:\(day):owners"] }
+    func usageRowsKey(day: Int) -> String { "\(prefix)usage:\(day)" }
+
+    func usageKeys(day: Int) -> [String] { [usageRowsKey(day: day), usageRowsKey(day: day) + ":owners"] }
 
     func keyUsesKey(id: String) -> String { "\(prefix)seen:\(id)" }
 

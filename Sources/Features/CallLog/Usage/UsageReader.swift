@@ -51,29 +51,31 @@ actor UsageReader {
     }
 
     private func outcome(ofReading day: BeijingDay) async -> Result<DayUsage, StoreError> {
-        var usage = DayUsage()
+        // Pages may overlap, so collect the rows by id.
+        var rows: [String: (label: UsageLabel, counts: UsageCounts)] = [:]
         var cursor: String?
         for _ in 1...Self.maxPages {
             do {
                 let page = try await store.usage(day: day.number, cursor: cursor)
-                add(page.rows, of: day, in: &usage)
+                for row in page.rows {
+                    rows[row.id] = label(of: row, on: day).map { ($0, row.counts) }
+                }
                 cursor = page.next
             } catch {
                 return .failure(error)
             }
             if cursor == nil { break }
         }
-        return .success(usage)
-    }
 
-    private func add(_ rows: [UsageRow], of day: BeijingDay, in usage: inout DayUsage) {
-        for row in rows {
-            switch label(of: row, on: day) {
-            case .key(let key): usage.rows[key] = row.counts
-            case .hour(let hour): usage.hours[hour] = row.counts
-            case nil: continue
+        // On the day of a rotation, a label has one row for each secret.
+        var usage = DayUsage()
+        for row in rows.values {
+            switch row.label {
+            case .key(let key): usage.rows[key, default: UsageCounts()] += row.counts
+            case .hour(let hour): usage.hours[hour, default: UsageCounts()] += row.counts
             }
         }
+        return .success(usage)
     }
 
     private func label(of row: UsageRow, on day: BeijingDay) -> UsageLabel? {

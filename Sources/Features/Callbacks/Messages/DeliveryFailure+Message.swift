@@ -98,8 +98,8 @@ extension DeliveryFailure {
             Localized(en: "check for slow subscribers", zh: "请排查响应慢的订阅方")
         case .unreadable:
             Localized(
-                en: "set cluster.previous-secret to the old secret, or discard the events",
-                zh: "请把 cluster.previous-secret 设为旧密钥，或者丢弃这些事件"
+                en: "set cluster.secondary-secret to the old secret, or discard the events",
+                zh: "请把 cluster.secondary-secret 设为旧密钥，或者丢弃这些事件"
             )
         }
     }

@@ -20,6 +20,7 @@ final class EventStore: Sendable {
         var claims: Set<StoredEvent.Key> = []
         var diskError: StoreError?
         var isRedisReachable = true
+        var isOutboxReencrypted = false
     }
 
     /// How long a push waits for Redis.
@@ -84,12 +85,12 @@ final class EventStore: Sendable {
     var acceptingQueue: SharedQueue? { shared?.budget.isSuspended == true ? nil : reachableQueue }
 
     /// Re-encrypts all rows with the current secret, so that old secrets can be removed from the configuration.
-    func reencryptOutbox() async {
-        guard keyring.secondary != nil else { return }
-        var position: Int? = 0
-        while let start = position, !Task.isCancelled {
-            position = try? await outbox.rewrite(after: start, with: keyring.reencrypted)
-        }
+    ///
+    /// New rows use the current secret anyway, so this does nothing once it has succeeded.
+    func reencryptOutbox() async throws(StoreError) {
+        guard keyring.secondary != nil, !state.withLock({ $0.isOutboxReencrypted }) else { return }
+        try await outbox.reencrypt(with: keyring)
+        state.withLock { $0.isOutboxReencrypted = true }
     }
 
     // MARK: Pushes

@@ -14,9 +14,8 @@ package struct EventNote: Codable, Sendable {
 
 /// Derives event ids and encrypts events, so that access to the disk or Redis is not enough to read or forge them.
 extension Keyring {
-    private static let noteContext = "note"
-    private static let reportContext = "report"
-    private static let idSize = 16
+    static let noteContext = "note"
+    static let reportContext = "report"
 
     /// Encrypts a push for storage.
     ///
@@ -24,7 +23,7 @@ extension Keyring {
     /// events can share both.
     func encrypt(_ push: IncomingPush, receivedAt time: Date) -> Arrival {
         let app = push.app.id
-        let id = hash("event \(app) ".utf8 + push.message)
+        let id = push.app.eventHash(of: "event \(app) ".utf8 + push.message)
         let context = Self.context(of: id, app: app, corporation: push.app.corporation)
         let text = encryptToBase64(push.message, context: context)
         let events = push.queued.map { StoredEvent(subscriber: $0, id: id, receivedAt: time, encryptedMessage: text) }
@@ -34,7 +33,10 @@ extension Keyring {
         arrival.note = encryptJSON(note, context: Self.noteContext)
         if let signature = push.plainSignature {
             let name = "signature \(app) \(signature)"
-            arrival.signature = Arrival.Signature(alone: hash(name.utf8), withBody: hash("\(name) \(id)".utf8))
+            arrival.signature = Arrival.Signature(
+                alone: push.app.eventHash(of: name.utf8),
+                withBody: push.app.eventHash(of: "\(name) \(id)".utf8)
+            )
         }
         return arrival
     }
@@ -48,9 +50,11 @@ extension Keyring {
     ///
     /// Other nodes may not have our secondary secrets, such as the one this node used before joining the cluster.
     func reencrypted(_ event: StoredEvent) -> StoredEvent {
-        guard let message = secondary?.decryptMessage(in: event) else { return event }
+        guard let text = reencrypted(base64: event.encryptedMessage, context: Self.context(of: event)) else {
+            return event
+        }
         var event = event
-        event.encryptedMessage = encryptToBase64(message, context: Self.context(of: event))
+        event.encryptedMessage = text
         return event
     }
 
@@ -66,15 +70,25 @@ extension Keyring {
         decryptJSON(text, context: Self.reportContext)
     }
 
-    private func hash(_ content: some Sequence<UInt8>) -> String {
-        hmac(content).prefix(Self.idSize).hex
-    }
-
     private static func context(of event: StoredEvent) -> String {
         context(of: event.id, app: event.subscriber.app, corporation: event.subscriber.corporation)
     }
 
-    private static func context(of id: String, app: AppID, corporation: String?) -> String {
+    static func context(of id: String, app: AppID, corporation: String?) -> String {
         "event \(app) \(corporation ?? "") \(id)"
+    }
+}
+
+extension App {
+    private static let eventHashBytes = 16
+
+    /// Returns a hash that cannot be used to test guesses about a message.
+    ///
+    /// Its key comes from the app's own secrets, so nodes recognize a repeated push whichever `cluster.secret` they
+    /// write with. Plain mode has no AES key and its token may be short, so the AppSecret is added there.
+    fileprivate func eventHash(of content: some Sequence<UInt8>) -> String {
+        let secrets = [callback?.token, callback?.aesKey ?? secret].compactMap { $0?.reveal() }
+        let key = "wxkeeper event id \(secrets.joined(separator: " "))"
+        return Crypto.hmac(content, key: key.utf8).prefix(Self.eventHashBytes).hex
     }
 }

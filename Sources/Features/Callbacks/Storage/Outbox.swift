@@ -295,20 +295,35 @@ struct Outbox: Sendable {
         return unqueuedCount
     }
 
-    /// Transforms the messages in the next 100 rows.
-    ///
-    /// - Returns: The position to pass to the next call, or nil if there are no more rows.
-    func rewrite(
-        after position: Int,
-        with transform: @escaping @Sendable (StoredEvent) -> StoredEvent
-    ) async throws(StoreError) -> Int? {
+    /// Re-encrypts the rows and notes that need a secondary secret, a hundred at a time.
+    func reencrypt(with keyring: Keyring) async throws(StoreError) {
+        var position: Int? = 0
+        while let start = position {
+            guard !Task.isCancelled else { throw .closed }
+            position = try await reencryptRows(after: start, with: keyring)
+        }
+        try await database.write(.removal) { db in
+            for old in try String.fetchAll(db, sql: "SELECT text FROM note") {
+                guard let new = keyring.reencrypted(base64: old, context: Keyring.noteContext) else { continue }
+                try db.run("UPDATE note SET text = ? WHERE text = ?", new, old)
+            }
+        }
+    }
+
+    /// See `NodeDatabase.eraseDeletedData`.
+    func eraseDeletedData() async throws(StoreError) {
+        try await database.eraseDeletedData()
+    }
+
+    /// Returns the position to pass to the next call, or nil if there are no more rows.
+    private func reencryptRows(after position: Int, with keyring: Keyring) async throws(StoreError) -> Int? {
         try await database.write(.removal) { db in
             let sql = "SELECT * FROM event WHERE position > ? ORDER BY position LIMIT 100"
             let rows = try Row.fetchAll(db, sql: sql, arguments: [position])
             for row in rows {
                 guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { continue }
                 let old = try StoredEvent(row, of: subscriber)
-                let new = transform(old)
+                let new = keyring.reencrypted(old)
                 guard new != old else { continue }
                 let update = "UPDATE event SET text = ? WHERE queue = ? AND id = ?"
                 try db.run(update, new.encryptedMessage, subscriber.queueName, new.id)

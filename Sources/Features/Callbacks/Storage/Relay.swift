@@ -4,8 +4,8 @@ import Synchronization
 
 /// Reconciles the outbox with Redis by checking offered rows and offering the rest.
 ///
-/// This is the only recovery path. It handles a flush, a restart, a failover, an eviction, a restored backup, a new
-/// secret, and a single node joining a cluster.
+/// This is the only recovery path. It handles a flush, a restart, a failover, an eviction, a restored backup, and
+/// a single node joining a cluster.
 final class Relay: Sendable {
     private static let checkBatchSize = 500
     private static let offerBatchSize = 100

@@ -248,6 +248,18 @@ package final class SharedQueue: Sendable {
         try await run("notes").elements.map(\.text)
     }
 
+    /// Re-encrypts the events, notes and reports, including those that a lost node has left behind.
+    func reencrypt(with keyring: Keyring, in sweep: RedisSweep) async throws(StoreError) {
+        let subscribers = try await run("names").elements.compactMap { Subscriber.ID(queueName: $0.text) }
+        for subscriber in subscribers {
+            try await sweep.reencrypt("\(prefix)queue:\(subscriber.queueName)", with: keyring) { id in
+                Keyring.context(of: id, app: subscriber.app, corporation: subscriber.corporation)
+            }
+        }
+        try await sweep.reencrypt(prefix + "notes", with: keyring) { _ in Keyring.noteContext }
+        try await sweep.reencrypt(prefix + "reports", with: keyring) { _ in Keyring.reportContext }
+    }
+
     // MARK: Running the script
 
     private static func statuses(in reply: RedisReply, count: Int) throws(StoreError) -> [Status] {

@@ -388,6 +388,10 @@ function scripts.replaceReport(outbox, age, text, maxRunningAge)
   return redis.call('HSET', reportsKey, outbox, digits(now - age) .. ' ' .. text)
 end
 
+function scripts.names()
+  return redis.call('ZRANGE', sizesKey, 0, -1)
+end
+
 function scripts.notes()
   return redis.call('LRANGE', notesKey, 0, MAX_NOTES - 1)
 end

@@ -5,6 +5,7 @@ import KeeperCore
 import KeeperNode
 import KeeperRegistry
 import Localization
+import Storage
 import TokenAPI
 import WeChatAPI
 
@@ -14,7 +15,6 @@ import WeChatAPI
 struct StatusBuilder {
     private static let maxProblems = 20
     private static let maxAppsPerProblem = 5
-    private static let configurationDigits = 8
 
     private let diagnosis: Diagnosis
     private let snapshot: Snapshot
@@ -23,12 +23,16 @@ struct StatusBuilder {
     private let language: Language
     private let registryState: Registrar.State
     private let directory: Directory
+    private let keyring: Keyring
+    private let rotation: RotationStatus?
 
-    init(diagnosis: Diagnosis, me: Member, language: Language, registryState: Registrar.State) {
-        self.diagnosis = diagnosis
-        self.me = me
+    init(node: any NodeAPI, language: Language) {
         self.language = language
-        self.registryState = registryState
+        diagnosis = node.diagnosis
+        me = node.me
+        registryState = node.registryState
+        keyring = node.keyring
+        rotation = node.rotationStatus
         directory = registryState.directory
         snapshot = diagnosis.snapshot
         status = snapshot.status(at: diagnosis.now)
@@ -69,7 +73,8 @@ struct StatusBuilder {
             client: client.id,
             canOperate: client.can(.operate),
             canAdmin: client.can(.admin),
-            acceptsChanges: registryState.acceptsChanges
+            acceptsChanges: registryState.acceptsChanges,
+            secondarySecret: rotation.map { SecondarySecretDocument($0, in: language) }
         )
     }
 
@@ -111,7 +116,7 @@ struct StatusBuilder {
             appsDiffer: differences.contains { $0.kind == .appsDiffer },
             clientsDiffer: differences.contains { $0.kind == .clientsDiffer },
             version: details.version,
-            configuration: details.inventoryDigest.map { String($0.rawValue.prefix(Self.configurationDigits)) },
+            configuration: details.inventoryDigest.map { keyring.label(forHash: $0.rawValue) },
             startedAt: details.startedAt.map(timeText),
             reloadedAt: details.reloadedAt.map(timeText)
         )

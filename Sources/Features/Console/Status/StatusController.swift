@@ -25,12 +25,7 @@ struct StatusController: Sendable {
         let client = try context.requireClient()
 
         return await renderQueue.render(in: slot) {
-            let builder = StatusBuilder(
-                diagnosis: node.diagnosis,
-                me: node.me,
-                language: request.language,
-                registryState: node.registryState
-            )
+            let builder = StatusBuilder(node: node, language: request.language)
             let document = builder.document(
                 listing: selection,
                 readCount: tokens.readCount,

@@ -45,6 +45,8 @@ package struct StatusDocument: Codable, Sendable {
     package var canAdmin: Bool
     /// False while the node cannot reach the store or write to `node.state`.
     package var acceptsChanges: Bool
+    /// Nil unless a running node has a `cluster.secondary-secret`.
+    package var secondarySecret: SecondarySecretDocument?
 
     package enum Level: String, Codable, Sendable {
         case healthy

@@ -5,16 +5,17 @@ import HTTPTypes
 package import KeeperConfiguration
 import KeeperCore
 package import Storage
+import Synchronization
 
 /// Signs and verifies passes.
 ///
 /// Passes are not stored, and any node can verify a pass from any other. The signature also covers the client key that
 /// fetched the pass, so revoking a key invalidates its passes.
-package struct PassIssuer: Sendable {
+package final class PassIssuer: Sendable {
     /// The `expires_in` value that we report, chosen to match WeChat's tokens.
     package static let advertisedLifetimeSeconds = 7200
     /// The real lifetime, which allows five more minutes for clock skew between nodes.
-    static let lifetimeSeconds = advertisedLifetimeSeconds + 300
+    package static let lifetimeSeconds = advertisedLifetimeSeconds + 300
     /// The key derivation label.
     ///
     /// It omits the cluster name, so that passes stay valid when a single node becomes a cluster.
@@ -25,7 +26,8 @@ package struct PassIssuer: Sendable {
     /// The latest possible expiry of a pass issued before this process started, in Unix seconds.
     ///
     /// We do not know when the node joined its cluster, so each restart accepts the former key for one more lifetime.
-    private let formerKeyCutoff = Self.now + lifetimeSeconds
+    private let formerKeyCutoff = PassIssuer.now + lifetimeSeconds
+    private let lastExpiry = Mutex<Int?>(nil)
 
     /// Creates an issuer.
     ///
@@ -37,8 +39,12 @@ package struct PassIssuer: Sendable {
 
     private static var now: Int { Date.now.unixSeconds }
 
+    /// When the last pass that this process has issued expires, in Unix seconds, or nil if it has issued none.
+    package var latestExpiry: Int? { lastExpiry.withLock { $0 } }
+
     package func issue(for app: App, to holder: Directory.KeyHolder) -> String {
         let pass = Pass(app: app.id.rawValue, client: holder.client.id, expiry: Self.now + Self.lifetimeSeconds)
+        lastExpiry.withLock { $0 = pass.expiry }
         return Self.sign(pass, clientKey: holder.key, app: app, with: keyring)
     }
 
@@ -77,7 +83,7 @@ package struct PassIssuer: Sendable {
     }
 
     private func isAuthentic(_ text: String, claiming pass: Pass, clientKey: Client.Key, app: App?) -> Bool {
-        var keyrings = [keyring]
+        var keyrings = keyring.each
         if let formerKeyring, pass.expiry <= formerKeyCutoff {
             keyrings.append(formerKeyring)
         }

@@ -22,8 +22,8 @@ extension ClusterSettings {
         let clusterSecret = needsSecret ? secret.required.secret() : nil
         self.secret = clusterSecret ?? Secret("")
 
-        let previous = section.key("previous-secret", or: "WXKEEPER_CLUSTER_PREVIOUS_SECRET")
-        previousSecret = needsSecret ? previous.secret() : nil
+        let secondary = section.key("secondary-secret", or: "WXKEEPER_CLUSTER_SECONDARY_SECRET")
+        secondarySecret = needsSecret ? secondary.secret() : nil
     }
 
     /// Reads `cluster.redis` along with `redis-tls` and `sentinel`.

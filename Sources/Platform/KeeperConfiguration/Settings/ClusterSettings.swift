@@ -15,6 +15,8 @@ package struct ClusterSettings: Sendable, Equatable {
     package var redisBudget: Int
     /// Authenticates nodes to each other and encrypts the tokens in Redis.
     package var secret: Secret
-    /// Decrypts the apps and clients that were encrypted before `secret` was changed.
-    package var previousSecret: Secret?
+    /// Set during a rotation.
+    ///
+    /// It is accepted wherever `secret` is, but never encrypts or signs.
+    package var secondarySecret: Secret?
 }

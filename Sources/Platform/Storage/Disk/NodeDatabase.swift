@@ -63,6 +63,7 @@ package final class NodeDatabase: Sendable {
     private let queue = DispatchQueue(label: "sqlite")
     private let state = Mutex(State.unopened)
     private let waitingCount = Atomic(0)
+    private let hasErased = Atomic(false)
 
     /// - Parameters:
     ///   - migrations: The SQL for each version of the schema. Each runs once per file, so only append to this list.
@@ -121,6 +122,23 @@ package final class NodeDatabase: Sendable {
             let level = kind == .durableAddition ? "FULL" : "NORMAL"
             try connection.inDatabase { try $0.execute(sql: "PRAGMA synchronous = \(level)") }
             return try connection.write(body)
+        }
+    }
+
+    /// Rebuilds the file and empties its WAL, so that neither keeps the bytes of deleted or overwritten rows.
+    ///
+    /// Other commands wait meanwhile, so this does its work only once per process, even if the call timed out.
+    package func eraseDeletedData() async throws(StoreError) {
+        try await perform {
+            if self.hasErased.load(ordering: .relaxed) { return }
+            // SQLite writes one copy to a temporary file, and another to the WAL.
+            let fileBytes = Self.status(of: self.path)?.st_size ?? 0
+            try self.requireFreeSpace(plus: 2 * fileBytes)
+            try self.connection().inDatabase { db in
+                try db.execute(sql: "VACUUM")
+                try db.checkpoint(.truncate)
+            }
+            self.hasErased.store(true, ordering: .relaxed)
         }
     }
 
@@ -194,13 +212,13 @@ package final class NodeDatabase: Sendable {
         Glibc.close(descriptor)
     }
 
-    private func requireFreeSpace() throws(StoreError) {
+    private func requireFreeSpace(plus extraBytes: Int = 0) throws(StoreError) {
         var disk = statvfs()
         // SAFETY: `statvfs` reads the path and fills the struct, and keeps no pointer to either.
         guard unsafe statvfs(directory, &disk) == 0 else { throw .file(directory) }
         // Use `Double`, because a file system may report any values and an integer overflow would trap.
         let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
-        guard freeBytes >= Double(minFreeBytes) else { throw .file(path, code: ENOSPC) }
+        guard freeBytes >= Double(minFreeBytes) + Double(extraBytes) else { throw .file(path, code: ENOSPC) }
     }
 
     // MARK: Recovery

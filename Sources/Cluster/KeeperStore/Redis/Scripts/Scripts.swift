@@ -153,6 +153,10 @@ final class Scripts: Sendable {
         reply.isHeld = !result.holder.isEmpty
         reply.holder = decryptHolder(result.encryptedHolder, incarnation: result.holder)
         reply.members = result.nodes.compactMap(decryptNode).sorted { $0.member.name < $1.member.name }
+        let knownNames = Set(reply.members.map(\.member.name) + [tick.member.name])
+        reply.hasForeignMembers = result.nodes.contains {
+            $0.silence <= Schedule.missingAfter && !knownNames.contains(NodeName($0.name))
+        }
         reply.changes = result.changes
         reply.cursor = result.cursor
 
@@ -205,6 +209,15 @@ final class Scripts: Sendable {
         reply.result.elements.compactMap { keyring.decrypt(base64: $0.text, context: Context.history(list)) }
     }
 
+    func listNodes() -> ScriptCall {
+        script("listNodes", keys: [], arguments: [])
+    }
+
+    /// Decrypts a `listNodes` reply, skipping any entries that fail.
+    func members(in reply: ScriptReply) throws(RedisError) -> [SeenMember] {
+        try reply.result.elements.map(StoredNode.init).compactMap(decryptNode)
+    }
+
     func readRegistry(after position: RegistryLog.Position) -> ScriptCall {
         script("readRegistry", keys: [keys.registry], arguments: [number(position.length), position.mark])
     }
@@ -231,6 +244,27 @@ final class Scripts: Sendable {
             stale.append(entry)
         }
         return stale
+    }
+
+    // MARK: Rotating the secret
+
+    /// Re-encrypts the records, the list of nodes and the history.
+    ///
+    /// Every tick rewrites the lease anyway.
+    func reencrypt(_ ids: [CredentialID], in sweep: RedisSweep) async throws(StoreError) {
+        // Only the list of changes still names the records of removed apps.
+        let changedIDs = try await sweep.entries(of: keys.changes).map { CredentialID(parsing: $0.value) }
+        for id in Set(ids + changedIDs) {
+            let fields = try await sweep.entries(of: keys.record(id))
+            let version = fields.first { $0.name == "version" }.flatMap { UInt64($0.value) } ?? Record.emptyVersion
+            try await sweep.reencrypt(fields, of: keys.record(id), with: keyring) { field in
+                field == "token" ? Context.credential(id, version: version) : Context.failure(id, version: version)
+            }
+        }
+        try await sweep.reencrypt(keys.nodes, with: keyring, context: Context.node)
+        for list in HistoryList.allCases {
+            try await sweep.reencrypt(keys.history(list), with: keyring) { _ in Context.history(list) }
+        }
     }
 
     // MARK: Arguments

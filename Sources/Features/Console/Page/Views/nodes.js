@@ -17,6 +17,7 @@ export function nodesView() {
   return [
     viewHeader(t("Nodes", "节点"), subtitle, canStepDown && button(t("Step down", "切换 leader"), showStepDown)),
     card("nodes", null, null, nodeTable()),
+    status.secondary_secret && rotationCard(status.secondary_secret),
     element("div.columns", card("terms", t("Leader history", "leader 切换记录"), null, terms), alarmsCard()),
   ];
 }
@@ -46,6 +47,16 @@ function nodeBadge(node) {
   if (node.clients_differ) return badge("warning", t("Clients differ", "客户端配置不一致"));
   if (node.apps_differ) return badge("warning", t("Apps differ", "应用配置不一致"));
   return badge("healthy", t("Online", "在线"));
+}
+
+function rotationCard({ needed, summary, needs, advice }) {
+  const title = t("Cluster secret rotation", "更换集群密钥");
+  if (statusError) return card("rotation", title, badge("", t("Unknown", "未知")), null);
+
+  const verdict = needed ? badge("warning", t("Still needed", "仍有依赖")) : badge("healthy", t("Not needed", "已无依赖"));
+  const details = [...needs.map(need => need.summary), advice].filter(Boolean);
+  const lines = details.map(text => element("li", formatMessage(text)));
+  return card("rotation", title, verdict, element("div.card-text", formatMessage(summary), element("ul", lines)));
 }
 
 function alarmsCard() {

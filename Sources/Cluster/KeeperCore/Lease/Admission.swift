@@ -1,0 +1,25 @@
+/// Whether a node's secret has proved to be the cluster's.
+///
+/// A node with the wrong secret cannot read the tokens, so it would replace all of them if it became the leader.
+enum Admission {
+    /// There is no evidence either way, as in a new cluster.
+    case undecided
+    /// The node has decrypted the lease or a token. Nothing that is written to the store later can reverse this.
+    case admitted
+    /// The node has decrypted neither, and has seen running nodes that use another secret. It must not take the lease,
+    /// even while those nodes restart.
+    case excluded
+
+    mutating func observe(_ reply: StoreReply) {
+        guard self != .admitted else { return }
+
+        let hasReadableToken = reply.records.contains { $0?.credential != nil }
+        if reply.holder != nil || hasReadableToken {
+            self = .admitted
+        } else if reply.hasForeignMembers {
+            self = .excluded
+        } else if reply.heartbeat == .missing {
+            self = .undecided
+        }
+    }
+}

@@ -1,0 +1,94 @@
+import Basics
+import FoundationEssentials
+package import KeeperConfiguration
+package import KeeperCore
+import Storage
+
+/// What a node remembers about its cluster secrets from one start to the next, in the file `rotation`.
+///
+/// The file names the secrets only by hash. It is not encrypted, because it must be readable after the wrong secret
+/// was removed. All times are in Unix seconds.
+package struct SecretLedger: Equatable, Codable, Sendable {
+    package static let fileName = "rotation"
+
+    /// `isDataCurrent` is always false here, because every process has to check that again.
+    package private(set) var use: SecretUse
+    /// Whether a node is known to have written with the secondary secret since the last complete sweep.
+    var hasSecondaryData = false
+    /// Whether the ledger was saved at shutdown, and so covers every pass that the node has issued.
+    var isComplete = false
+
+    /// Creates the ledger of a node that is starting with `secrets`.
+    ///
+    /// - Parameters:
+    ///   - last: The ledger of the previous run, or nil if there is none.
+    ///   - passExpiry: When a pass that was issued just now would expire. It is assumed wherever the past is unknown.
+    init(_ secrets: SecretUse, after last: SecretLedger?, passExpiry: Int) {
+        use = secrets
+        if let last {
+            recordPasses(last.use.passExpiries)
+            if !last.isComplete {
+                recordPasses([last.use.primary: passExpiry])
+            }
+        }
+
+        guard let secondary = secrets.secondary else { return }
+        guard let last else {
+            recordPasses([secondary: passExpiry])
+            return
+        }
+        let isSwap = last.use.primary == secondary
+        let isSweepUnfinished = last.use.secondary == secondary && last.hasSecondaryData
+        hasSecondaryData = isSwap || isSweepUnfinished
+    }
+
+    /// Keeps the latest expiry for each of the node's secrets.
+    mutating func recordPasses(_ expiries: [Fingerprint: Int]) {
+        let relevant = expiries.filter { use.accepts($0.key) }
+        use.passExpiries.merge(relevant, uniquingKeysWith: max)
+    }
+
+    /// Whether starting with `next` would continue a rotation without a secret that stored data still needs.
+    ///
+    /// Replacing every secret is not a rotation. It is the only way to go on after the secret was lost.
+    package func losesData(with next: SecretUse) -> Bool {
+        guard let secondary = use.secondary else { return false }
+        if next.accepts(secondary) { return !next.accepts(use.primary) }
+        return next.accepts(use.primary) && hasSecondaryData
+    }
+
+    /// Whether starting with `next` may invalidate passes that have not expired.
+    package func losesPasses(with next: SecretUse, at now: Int) -> Bool {
+        use.passExpiries.contains { secret, expiry in !next.accepts(secret) && now < expiry }
+    }
+
+    /// Reads the file in a state directory, or returns nil if it is missing or damaged.
+    ///
+    /// It blocks the calling thread.
+    package static func read(in folder: String) -> SecretLedger? {
+        guard let json = FileManager.default.contents(atPath: "\(folder)/\(fileName)") else { return nil }
+        return try? JSON.decode(SecretLedger.self, from: Array(json))
+    }
+
+    func write(in folder: String) throws(StoreError) {
+        try OpenFile.replace(Self.fileName, in: folder, with: Data(JSON.encode(self)))
+    }
+}
+
+extension SecretUse {
+    /// Identifies the configured secrets.
+    ///
+    /// A secondary secret that equals the primary counts as none.
+    package init(_ cluster: ClusterSettings) {
+        let secondary = cluster.secondarySecret == cluster.secret ? nil : cluster.secondarySecret
+        self.init(
+            primary: Fingerprint(hashing: cluster.secret.reveal()),
+            secondary: secondary.map { Fingerprint(hashing: $0.reveal()) }
+        )
+    }
+
+    /// The names of the members that cannot read what this node writes.
+    package func membersLackingPrimary(among members: [Member]) -> [NodeName] {
+        members.filter { $0.secrets?.accepts(primary) == false }.map(\.name)
+    }
+}

@@ -1,0 +1,161 @@
+import Alarms
+import Basics
+import FoundationEssentials
+package import KeeperConfiguration
+package import KeeperCore
+import Localization
+package import Storage
+import Threads
+
+/// Moves stored data from `cluster.secondary-secret` to `cluster.secret`, and reports its progress in the heartbeats.
+///
+/// A node sweeps only while all running nodes write with the same secret, so nodes that have swapped their secrets do
+/// not fight with those that have not. It keeps checking for as long as it has a secondary secret, because a failover
+/// or a restored backup can bring old values back.
+package actor SecretRotator {
+    private static let period = Duration.milliseconds(500)
+    private static let minRecheckPause = Duration.seconds(5)
+    /// The pause before a recheck, as a multiple of the time that the last sweep took.
+    private static let recheckPauseFactor = 20
+    /// Pass expiries are rounded up to this, so that they change the heartbeat at most once a minute.
+    private static let expiryStepSeconds = 60
+
+    private let node: NodeService
+    private let session: RedisSession
+    private let latestPassExpiry: @Sendable () -> Int?
+    private let reencrypt: @Sendable (RedisSweep) async throws(StoreError) -> Void
+    private let folder: String
+
+    private var ledger: SecretLedger
+    private var isDataCurrent = false
+    /// Why the last sweep failed.
+    package private(set) var sweepError: StoreError?
+    private var nextSweep = ContinuousClock.now
+
+    /// Creates the rotator.
+    ///
+    /// Call this before the node runs, so that its first heartbeat names its secrets.
+    ///
+    /// - Parameters:
+    ///   - latestPassExpiry: Returns when the last pass that this process issued expires, in Unix seconds.
+    ///   - reencrypt: Re-encrypts everything that the node stores, in Redis and on its disk.
+    package init(
+        for node: NodeService,
+        in cluster: ClusterSettings,
+        session: RedisSession,
+        passLifetimeSeconds: Int,
+        latestPassExpiry: @escaping @Sendable () -> Int?,
+        reencrypt: @escaping @Sendable (RedisSweep) async throws(StoreError) -> Void
+    ) async {
+        self.node = node
+        self.session = session
+        self.latestPassExpiry = latestPassExpiry
+        self.reencrypt = reencrypt
+        folder = node.directory.value.configuration.node.state
+
+        let secrets = SecretUse(cluster)
+        let passExpiry = Date.now.unixSeconds + passLifetimeSeconds
+        ledger = SecretLedger(secrets, after: SecretLedger.read(in: folder), passExpiry: passExpiry)
+        do {
+            try ledger.write(in: folder)
+        } catch {
+            // A node can run without its disk, but a ledger that cannot be written may be out of date.
+            ledger = SecretLedger(secrets, after: nil, passExpiry: passExpiry)
+        }
+        publish()
+    }
+
+    /// Runs until the task is cancelled.
+    ///
+    /// Cancel it only after the node has stopped issuing passes.
+    package func run() async {
+        let connection = session.makeFeatureConnection()
+        while await Task.pause(for: Self.period) {
+            if ledger.use.secondary != nil {
+                await advance(on: connection)
+            }
+            recordPasses()
+            publish()
+        }
+        await connection.close()
+
+        recordPasses()
+        ledger.isComplete = true
+        try? ledger.write(in: folder)
+    }
+
+    private func advance(on connection: FeatureConnection) async {
+        if canSweep, .now >= nextSweep {
+            await sweep(on: connection)
+        }
+        // Check again, because the cluster may have changed during the sweep.
+        if !canSweep {
+            isDataCurrent = false
+            sweepError = nil
+            nextSweep = .now
+        }
+
+        // Save this before publishing it, so that the next start agrees with what `status` has said.
+        let hasSecondaryData = hasSecondaryWriter || (ledger.hasSecondaryData && !isDataCurrent)
+        if hasSecondaryData != ledger.hasSecondaryData {
+            ledger.hasSecondaryData = hasSecondaryData
+            try? ledger.write(in: folder)
+        }
+    }
+
+    /// Records the other nodes' passes too, because those stay valid if their node is lost or removed.
+    private func recordPasses() {
+        if let expiry = latestPassExpiry() {
+            let step = Self.expiryStepSeconds
+            ledger.recordPasses([ledger.use.primary: (expiry / step + 1) * step])
+        }
+        for secrets in node.state.members.compactMap(\.member.secrets) {
+            ledger.recordPasses(secrets.passExpiries)
+        }
+    }
+
+    private var hasSecondaryWriter: Bool {
+        node.state.peers.contains { $0.secrets?.primary != ledger.use.primary }
+    }
+
+    private var canSweep: Bool { node.state.knowsMembers(at: node.now) && !hasSecondaryWriter }
+
+    private func sweep(on connection: FeatureConnection) async {
+        let start = ContinuousClock.now
+        let sweep = RedisSweep(on: connection)
+        do {
+            try await reencrypt(sweep)
+            sweepError = nil
+            isDataCurrent = sweep.isClean
+        } catch {
+            sweepError = Task.isCancelled ? nil : error
+            isDataCurrent = false
+        }
+
+        if isDataCurrent || sweepError != nil {
+            nextSweep = .now + max(Self.minRecheckPause, start.duration(to: .now) * Self.recheckPauseFactor)
+        }
+    }
+
+    private func publish() {
+        var use = ledger.use
+        use.isDataCurrent = isDataCurrent
+        node.announce(use)
+
+        let state = node.state
+        var alarms: [Alarm] = []
+        let lacking = use.membersLackingPrimary(among: state.peers)
+        if !lacking.isEmpty {
+            alarms.append(Alarm(.secretSwappedEarly(on: state.me.name, lacking: lacking)))
+        }
+        if let sweepError {
+            alarms.append(Alarm(.reencryptionFailing(on: state.me.name, because: sweepError)))
+        }
+        node.alarmBoard.set(alarms, from: "secrets")
+    }
+}
+
+extension NodeState {
+    /// Whether the list of running nodes is up to date.
+    func knowsMembers(at now: Instant) -> Bool { isStoreWorking && now < staleAt }
+}

@@ -1,0 +1,38 @@
+import CallLog
+import Callbacks
+import Gateway
+import KeeperConfiguration
+import KeeperCore
+import KeeperNode
+import KeeperStore
+import ServiceLifecycle
+import Storage
+
+/// Runs the `SecretRotator`, and lists everything that it has to re-encrypt.
+struct SecretRotation: Service {
+    private let rotator: SecretRotator
+
+    /// Returns nil on a single node.
+    init?(node: NodeService, stores: Stores, traffic: Traffic, broker: EventBroker, passes: PassIssuer) async {
+        guard let cluster = node.directory.value.configuration.cluster, let redis = stores.redis else { return nil }
+        rotator = await SecretRotator(
+            for: node,
+            in: cluster,
+            session: redis.session,
+            passLifetimeSeconds: PassIssuer.lifetimeSeconds,
+            latestPassExpiry: { passes.latestExpiry },
+            reencrypt: { sweep throws(StoreError) in
+                let configuration = node.directory.value.configuration
+                try await redis.reencrypt(configuration.apps.map(\.spec), in: sweep)
+                try await stores.registryLog?.reencrypt(in: sweep)
+                try await broker.reencrypt(in: sweep)
+                try await traffic.reencrypt(for: configuration.clients, in: sweep)
+                try stores.registryCopy.requirePrimarySecret()
+            }
+        )
+    }
+
+    func run() async {
+        await rotator.run()
+    }
+}

@@ -1,0 +1,67 @@
+import Basics
+import FoundationEssentials
+import TestSupport
+
+/// Searches Redis and the raw bytes of the state directories for anything that a cluster secret decrypts.
+///
+/// Like an attacker, it ignores GCM's tag. So it needs no contexts, and also finds fragments in SQLite's unused space.
+struct CiphertextScan {
+    static let purposes = ["store lab ", "registry log lab", "registry file lab", "events", "traffic lab"]
+
+    private static let nonceBytes = 12
+    private static let dump = """
+        local reads = { string = { 'GET' }, hash = { 'HVALS' }, list = { 'LRANGE', 0, -1 }, zset = { 'ZRANGE', 0, -1 } }
+        local values = {}
+        for _, key in ipairs(redis.call('KEYS', '*')) do
+          local read = reads[redis.call('TYPE', key).ok]
+          table.insert(values, redis.call(read[1], key, unpack(read, 2)))
+        end
+        return values
+        """
+
+    /// The first bytes of everything that may be a ciphertext.
+    private var candidates: Set<[UInt8]> = []
+
+    init(of cluster: Cluster) async throws {
+        let script = """
+            redis-cli -p \(cluster.redis.port) EVAL "$0" 0 | cat - $(find \(cluster.sandbox.path)/state-* -type f) |
+                LC_ALL=C grep -aoE '[A-Za-z0-9+/]{44,}' | cut -c1-64 | sort -u
+            """
+        for run in try await ProcessResult(running: "sh", ["-c", script, Self.dump]).checked().split(separator: "\n") {
+            // In SQLite, the bytes just before a value can look like Base64 too.
+            for offset in 0...6 {
+                let text = String(run.dropFirst(offset).prefix(56))
+                candidates.insert(Array(Data(base64Encoded: text) ?? Data()))
+            }
+        }
+        for node in cluster.nodes {
+            let file = FileManager.default.contents(atPath: "\(cluster.sandbox.path)/state-\(node.name)/registry")
+            candidates.insert(Array(file?.dropFirst("cluster: lab\n".count).prefix(42) ?? Data()))
+        }
+        candidates.remove([])
+    }
+
+    /// Counts the values that decrypt to text, for each purpose that has any.
+    func counts(under secret: String) -> [String: Int] {
+        var counts: [String: Int] = [:]
+        for purpose in Self.purposes {
+            let root = Crypto.deriveKey(from: secret.utf8, purpose: "wxkeeper purpose \(purpose)")
+            let key = Crypto.deriveKey(from: root, purpose: "wxkeeper encryption")
+            counts[purpose] = candidates.count { Self.decryptsToText($0, key: key) }
+        }
+        return counts.filter { $0.value > 0 }
+    }
+
+    private static func decryptsToText(_ bytes: [UInt8], key: [UInt8]) -> Bool {
+        // GCM's key stream is the encrypted nonce and counter. One block of CBC with a zero IV computes the same.
+        let zeros = [UInt8](repeating: 0, count: Crypto.blockSize)
+        let nonce = Array(bytes.prefix(nonceBytes))
+        let stream = [2, 3].flatMap { (counter: UInt8) in
+            Crypto.encryptCBC(nonce + [0, 0, 0, counter], key: key, iv: zeros)
+        }
+        return zip(bytes.dropFirst(nonceBytes), stream).allSatisfy { cipherByte, keyByte in
+            let byte = cipherByte ^ keyByte
+            return byte.isVisible || " \t\n".utf8.contains(byte)
+        }
+    }
+}
