@@ -779,6 +779,20 @@ paths:
           description: The app was removed.
           content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
         default: { $ref: "#/components/responses/ChangeError" }
+  /admin/apps/{name}/import:
+    parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9_-]{1,64}$" } }]
+    post:
+      operationId: importApp
+      summary: Make an app from the file or the environment a run-time app
+      description: |
+        Its original entry is ignored permanently. Returns 409 if the app has file-only settings, differs between nodes
+        or is already a run-time app, or if a member is absent.
+      tags: [administration]
+      responses:
+        "200":
+          description: The app, which keeps its token.
+          content: { application/json: { schema: { $ref: "#/components/schemas/App" } } }
+        default: { $ref: "#/components/responses/ChangeError" }
 
 components:
   securitySchemes:
@@ -897,7 +911,9 @@ components:
         ready: { type: boolean }
         reasons:
           type: array
-          items: { type: string, enum: [draining, stuck, starting, awaiting-tokens, no-valid-token, out-of-sync] }
+          items:
+            type: string
+            enum: [draining, stuck, starting, awaiting-changes, awaiting-tokens, no-valid-token, out-of-sync]
         leader: { type: string }
         epoch: { type: integer, format: int64 }
         lease_left_ms: { type: integer }
@@ -983,7 +999,7 @@ components:
         name: { type: string }
         kind: { type: string, enum: [official-account, mini-program, wecom] }
         source: { $ref: "#/components/schemas/Source" }
-        type: { type: string, enum: [stable, classic, wecom, ticket] }
+        type: { type: string, enum: [stable, classic, wecom, ticket, none] }
         healthy: { type: boolean }
         state: { type: string, enum: [missing, failing, in-doubt, healthy] }
         version: { type: integer, format: int64 }
@@ -1063,10 +1079,11 @@ components:
         The same app settings as in the configuration file. Only the file can set `base-url` and custom `publish` keys.
         A request may include the read-only fields of a response, which are ignored.
       properties:
-        secret: { type: string, writeOnly: true }
+        secret: { type: [string, "null"], writeOnly: true, description: "Optional with `api: none`." }
+        has_secret: { type: boolean, readOnly: true }
         name: { type: [string, "null"] }
         kind: { enum: [official-account, mini-program, wecom, null] }
-        api: { enum: [stable, classic, null] }
+        api: { enum: [stable, classic, none, null] }
         corpid: { type: [string, "null"] }
         tickets: { $ref: "#/components/schemas/Names" }
         js-domains: { $ref: "#/components/schemas/Names" }

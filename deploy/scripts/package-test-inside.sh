@@ -51,10 +51,10 @@ printf %s "$appsecret" |
     wxkeeper init /etc/wxkeeper --appid wx1 --secret-file - --redis redis://127.0.0.1 --id a >/dev/null
 echo 'wechat: { base-url: "http://127.0.0.1:9100" }' >>"$config"
 sed -i '/^cluster:/a\  lease: { ttl: 10s }' "$config"
-chown root /etc/wxkeeper/appsecret
+chown root /etc/wxkeeper/cluster-secret
 fails runuser --user wxkeeper -- wxkeeper check --config "$config"
 [[ $(wxkeeper check --config "$config" 2>&1) == *'sudo -u wxkeeper'* ]]
-chown wxkeeper /etc/wxkeeper/appsecret
+chown wxkeeper /etc/wxkeeper/cluster-secret
 runuser --user wxkeeper -- wxkeeper check --config "$config" >/dev/null 2>&1
 systemctl enable --quiet --now wxkeeper
 eventually read_token "$node_a"
@@ -75,7 +75,7 @@ systemctl reload wxkeeper
 read_token "$node_a"
 
 echo 'a secret that only root can read fails the check and the reload, and an upgrade leaves the node running'
-chown root /etc/wxkeeper/appsecret
+chown root /etc/wxkeeper/cluster-secret
 before=$(node_pid)
 fails runuser --user wxkeeper -- wxkeeper check --config "$config"
 fails wxkeeper reload --config "$config"
@@ -83,7 +83,7 @@ fails systemctl reload wxkeeper
 [[ $(wxkeeper status --key-file /etc/wxkeeper/admin.key) == *'reload failed'* ]]
 dpkg --install /package.deb >/dev/null 2>&1
 [[ $(node_pid) == "$before" ]]
-chown wxkeeper /etc/wxkeeper/appsecret
+chown wxkeeper /etc/wxkeeper/cluster-secret
 wxkeeper reload --config "$config" >/dev/null
 fails setpriv --reuid nobody wxkeeper reload --config "$config"
 

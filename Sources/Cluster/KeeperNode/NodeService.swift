@@ -63,6 +63,7 @@ package final class NodeService: Sendable {
         let isSingleNode = configuration.cluster == nil
         var snapshot = node.snapshot
         snapshot.isSingleNode = isSingleNode
+        snapshot.mayLackChanges = initial.directory.mayBeIncomplete
 
         directory = CurrentDirectory(initial.directory)
         alarms = NodeAlarms(directory: directory, clock: clock)
@@ -79,7 +80,7 @@ package final class NodeService: Sendable {
             logger: logger
         )
         mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
-        inventories = InventoryMonitor(initial.registry.file.configuration, peers: peers, table: table)
+        inventories = InventoryMonitor(initial.registry.file, peers: peers, table: table)
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
@@ -87,6 +88,7 @@ package final class NodeService: Sendable {
             registrar: registrar,
             weChat: weChat,
             peers: peers,
+            inventories: inventories,
             table: table,
             inbox: inbox,
             clock: clock
@@ -174,7 +176,6 @@ package final class NodeService: Sendable {
     /// Replaces the file's apps and clients, and returns once reads show the change.
     package func reload(_ configuration: Configuration) async {
         await registrar.reload(configuration)
-        inventories.configure(configuration)
         processDetails.recordReload()
     }
 
@@ -193,7 +194,7 @@ package final class NodeService: Sendable {
         )
         return Node(
             me: me,
-            apps: configuration.apps.map(\.spec),
+            apps: configuration.apps.compactMap(\.spec),
             schedule: configuration.schedule,
             seed: .random(in: 0 ... .max),
             fingerprint: \.fingerprint
@@ -218,9 +219,11 @@ package final class NodeService: Sendable {
 
     private func apply(_ update: Registrar.Update) async {
         let affectsOnlyClients = update.changedApps?.isEmpty == true
-        let apps = update.directory.configuration.apps.map(\.spec)
+        let apps = update.directory.configuration.apps.compactMap(\.spec)
         let event: Event = affectsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
         await inbox.send(event, with: update.directory)
+        table.setMayLackChanges(update.directory.mayBeIncomplete)
+        inventories.configure(update.file)
     }
 
     private func watchRegistry() async {
@@ -307,7 +310,7 @@ extension NodeService: NodeAPI {
     }
 
     package func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
-        try await changes.make(request)
+        try await changes.make(request, absentMembers: absentMembers)
     }
 
     package func catchUp(with header: RegistryEntry.Header) async -> Bool {

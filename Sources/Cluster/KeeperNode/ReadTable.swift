@@ -45,6 +45,10 @@ final class ReadTable: Sendable {
 
     // MARK: Writing
 
+    func setMayLackChanges(_ mayLackChanges: Bool) {
+        latest.withLock { $0.mayLackChanges = mayLackChanges }
+    }
+
     /// Applies the result of one event atomically, so that no reader sees an old token with a new confirmation time.
     /// - Returns: The apps whose token or expiry was changed by a `publish` action.
     func publish(_ actions: [Action], node: NodeState) -> [AppID] {

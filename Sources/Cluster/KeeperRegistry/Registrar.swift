@@ -36,6 +36,8 @@ package final class Registrar: Sendable {
 
     package struct Update: Sendable {
         package let directory: Directory
+        /// See `Registry.file`.
+        package let file: Directory
         /// The apps that were added, edited or removed, or nil after a reload, which may have changed any app.
         package let changedApps: Set<AppID>?
     }
@@ -84,7 +86,7 @@ package final class Registrar: Sendable {
             await replica.synchronize()
         }
         // Detect an unwritable state directory at startup, not when the operator urgently needs to revoke a key.
-        if replica.state.directory.configuration.clients.contains(where: { $0.can(.admin) }) {
+        if replica.state.directory.configuration.hasAdmin {
             try? await replica.checkDisk()
         }
 

@@ -13,8 +13,10 @@ package struct Registry: Sendable {
         case api
     }
 
-    /// The apps and clients from the node's configuration file.
-    package internal(set) var file: Directory
+    /// The apps and clients from the node's configuration file, except for imported apps.
+    package private(set) var file: Directory
+    /// False on a cluster node that started without a local copy, until it has read the cluster's entries.
+    var hasSynchronized = true
     private(set) var entries: [RegistryEntry.Name: RegistryEntry] = [:]
 
     package init(file: Configuration) {
@@ -26,7 +28,26 @@ package struct Registry: Sendable {
     mutating func merge(_ entry: RegistryEntry) -> Bool {
         if let known = entries[entry.header.name], !entry.supersedes(known) { return false }
         entries[entry.header.name] = entry
+        if entry.isImported, case .item(let item) = entry.header.name, file.contains(item) {
+            setFile(file.configuration)
+        }
         return true
+    }
+
+    /// Replaces the apps and clients that come from the configuration file.
+    mutating func setFile(_ configuration: Configuration) {
+        file = Directory(ignoringImportedApps(in: configuration))
+    }
+
+    func isImported(_ item: Inventory.Item) -> Bool {
+        entries[.item(item)]?.isImported == true
+    }
+
+    private func ignoringImportedApps(in configuration: Configuration) -> Configuration {
+        var result = configuration
+        result.ignoredApps += configuration.apps.map(\.id).filter { isImported(.app($0)) }
+        result.apps.removeAll { isImported(.app($0.id)) }
+        return result
     }
 
     /// Whether the registry has this entry, or a newer one with the same name.
@@ -73,7 +94,7 @@ package struct Registry: Sendable {
             }
         }
         configuration.clients = configuration.clients.map(applyingKeyExpiry)
-        return Directory(configuration)
+        return Directory(configuration, mayBeIncomplete: !hasSynchronized && file.configuration.hasAdmin)
     }
 
     /// Applies the registry's expiry times to a client's keys.
@@ -121,7 +142,7 @@ package struct Registry: Sendable {
     /// The conflicts that reloading with this configuration would add to the existing ones.
     package func newConflicts(with configuration: Configuration) -> [Inventory.Item] {
         let known = Set(conflicts(with: file.configuration))
-        return conflicts(with: configuration).filter { !known.contains($0) }
+        return conflicts(with: ignoringImportedApps(in: configuration)).filter { !known.contains($0) }
     }
 
     /// The first conflict with the file, and the first entry that cannot be used.

@@ -53,7 +53,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
 
     /// The stored form of an entry.
     ///
-    /// An entry with only a header is a removal.
+    /// An app or a client without settings has been removed.
     ///
     /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
     struct Stored: Codable {
@@ -66,6 +66,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         var origins: [String: Subscriber.Origin]?
         /// For a key, its expiry time in Unix seconds.
         var end: Int?
+        /// True for an app that was imported, and in all of its later entries.
+        var isImported: Bool?
     }
 
     indirect enum Content {
@@ -79,6 +81,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
 
     package let header: Header
     let content: Content
+    /// Whether the entry takes the place of an app in the configuration file, even if it is a removal.
+    let isImported: Bool
     /// The entry's original encoding.
     ///
     /// We pass on these bytes unchanged, so that fields added by a later version are preserved.
@@ -100,6 +104,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     private init(_ stored: Stored, json: [UInt8]) {
         header = stored.header
         content = Self.content(of: stored) ?? .unusable
+        isImported = stored.isImported == true
         self.json = json
     }
 

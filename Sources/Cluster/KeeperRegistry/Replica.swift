@@ -21,19 +21,17 @@ struct Replica: Sendable {
     /// Nil on a single node.
     private var follower: LogFollower?
     private var isSaved: Bool
+    private var hasCopy: Bool
+    private var hasEverMissedStore = false
     private var nextDiskAttempt = ContinuousClock.now
 
     init(file: Configuration, copy: RegistryFile, log: RegistryLog?) throws(RegistryFile.Unusable) {
         let contents = try copy.read()
-        var registry = Registry(file: file)
-        for entry in contents.records.compactMap(RegistryEntry.init(json:)) {
-            registry.merge(entry)
-        }
-
         self.copy = copy
         follower = log.map(LogFollower.init)
+        hasCopy = !contents.isMissing
         isSaved = !contents.needsSaving
-        state = Registrar.State(registry: registry)
+        state = Registrar.State(registry: Registry(file: file, copy: contents))
     }
 
     // MARK: Following
@@ -45,28 +43,48 @@ struct Replica: Sendable {
         do {
             try await exchangeEntries()
             state.storeError = nil
+            await finishFirstSynchronization()
         } catch {
             state.storeError = error
+            hasEverMissedStore = true
         }
 
-        let needsDisk = !isSaved || state.diskError != nil
+        let needsDisk = needsSaving || state.diskError != nil
         if needsDisk, .now >= nextDiskAttempt {
             try? await checkDisk()
         }
     }
 
     mutating func reload(_ file: Configuration) async {
-        state.registry.file = Directory(file)
+        state.registry.setFile(file)
         await publish(changedApps: nil)
     }
 
     /// Saves any unsaved entries, or else checks that the disk is writable.
     mutating func checkDisk() async throws(StoreError) {
-        if isSaved {
-            try await useDisk { copy throws(StoreError) in try await copy.checkWritable() }
-        } else {
+        if needsSaving {
             try await save(state.registry)
+        } else {
+            try await useDisk { copy throws(StoreError) in try await copy.checkWritable() }
         }
+    }
+
+    /// Whether the copy has to be written.
+    ///
+    /// A cluster node that starts with a copy trusts it. So a node with an admin saves even an empty registry once it
+    /// has synchronized, and no node saves one before that.
+    private var needsSaving: Bool {
+        guard state.registry.hasSynchronized else { return false }
+        let needsFirstCopy = !hasCopy && follower != nil && state.registry.file.configuration.hasAdmin
+        return !isSaved || needsFirstCopy
+    }
+
+    private mutating func finishFirstSynchronization() async {
+        guard !state.registry.hasSynchronized else { return }
+        // Redis may have come back empty, so give the other nodes time to write their entries back.
+        if hasEverMissedStore, follower?.isSettled == false { return }
+        state.registry.hasSynchronized = true
+        await publish(changedApps: [])
     }
 
     private mutating func exchangeEntries() async throws(StoreError) {
@@ -162,12 +180,13 @@ struct Replica: Sendable {
 
     private mutating func publish(changedApps: Set<AppID>?) async {
         state.rebuild()
-        await apply(Registrar.Update(directory: state.directory, changedApps: changedApps))
+        await apply(Registrar.Update(directory: state.directory, file: state.registry.file, changedApps: changedApps))
     }
 
     private mutating func save(_ registry: Registry) async throws(StoreError) {
         try await useDisk { copy throws(StoreError) in try await copy.write(registry.entries.values.map(\.json)) }
         isSaved = true
+        hasCopy = true
     }
 
     /// Runs a disk operation, and records its outcome in `state`.

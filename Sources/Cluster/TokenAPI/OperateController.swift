@@ -41,6 +41,7 @@ struct OperateController: Sendable {
         let client = try context.requireClient()
         let body = try await request.collectJSON(members: ["appid"])
         let app = try context.app(named: body["appid"])
+        try app.requireToken()
         try limiter.admit(client, .reads)
 
         let slot = try context.keepConnectionOpen(in: slots)

@@ -43,6 +43,7 @@ package struct AdminController: Sendable {
             Route(.get, "/admin/apps/{name}", for: observer, use: showApp),
             Route(.put, "/admin/apps/{name}", for: administrator, parameters: ["force"], use: putApp),
             Route(.delete, "/admin/apps/{name}", for: administrator, use: removeApp),
+            Route(.post, "/admin/apps/{name}/import", for: administrator, use: importApp),
         ]
     }
 
@@ -124,6 +125,11 @@ package struct AdminController: Sendable {
         try await change(.removeApp(AppID(context.name)), request, context)
     }
 
+    /// `POST /admin/apps/APPID/import`.
+    func importApp(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
+        try await change(.importApp(AppID(context.name)), request, context)
+    }
+
     // MARK: Changes
 
     /// Parses the body as a JSON object.
@@ -175,7 +181,7 @@ package struct AdminController: Sendable {
             document.metadata.key = receipt.commit.change.key?.reveal()
             document.metadata.pending = pending
             return Response(entry: document)
-        case .putApp(let id, _):
+        case .putApp(let id, _), .importApp(let id):
             return try response(withApp: id, in: state, pending: pending)
         case .revokeClient(let id):
             return Response(json: Removal(id: id, pending: pending))

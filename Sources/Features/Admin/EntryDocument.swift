@@ -11,6 +11,7 @@ struct EntryDocument: Encodable {
             case source, version, keys, key, pending, subscriptions
             case changedBy = "changed_by"
             case changedAt = "changed_at"
+            case hasSecret = "has_secret"
         }
 
         let source: Registry.Source
@@ -18,6 +19,8 @@ struct EntryDocument: Encodable {
         let version: String?
         let changedBy: String?
         let changedAt: String?
+        /// Whether an app has an AppSecret, which is optional with `api: none`.
+        var hasSecret: Bool?
         /// A client's keys, newest first.
         ///
         /// Keys from the configuration file keep their original order.
@@ -44,6 +47,7 @@ struct EntryDocument: Encodable {
         settings = app.settings(withSecrets: false)
         metadata = Metadata(registry.header(of: .app(app.id)))
         metadata.subscriptions = app.callback?.subscribers.map { SubscriptionDocument($0) }
+        metadata.hasSecret = app.secret != nil
     }
 
     init(_ client: Client, in registry: Registry, describeKey: (Client.Key) -> KeyDocument) {

@@ -30,13 +30,14 @@ struct Logins: Sendable {
         let parameters = try RequestParameters(query: query, method: request.method, body: body)
         let (client, app) = try identify(parameters, from: requester)
         requester.attribution.record(app: app)
-        let fields = try fields(forWeChat: parameters, of: client, app: app, in: requester.directory)
+        guard let secret = app.secret else { throw client.rejection(.loginWithoutSecret(app: app.id.rawValue)) }
+        let fields = try fields(forWeChat: parameters, of: client, app: app, secret: secret, in: requester.directory)
 
         let slot = try requester.beginCall(in: slots, as: client.id)
         defer { extendLifetime(slot) }
         let call = Call(getting: path, query: fields, as: .login(app, client: client), from: requester)
         let upstreamResponse = try await upstream.send(call, Upload(), token: nil)
-        return response(from: upstreamResponse.start, hiding: app.secret, to: request, from: requester)
+        return response(from: upstreamResponse.start, hiding: secret, to: request, from: requester)
     }
 
     /// Authenticates the client and checks that it may log users in to the app.
@@ -49,6 +50,7 @@ struct Logins: Sendable {
         let directory = requester.directory
         let secretHolder = directory.app(id: appid).flatMap { Directory.KeyHolder(appSecret: secret, of: $0) }
         guard let holder = requester.holder(ofKey: secret) ?? secretHolder else {
+            try directory.requireComplete()
             throw APIError(.unauthorized, .secretUnknown, errcode: 40_125)
         }
         let client = holder.client
@@ -70,6 +72,7 @@ struct Logins: Sendable {
         forWeChat parameters: RequestParameters,
         of client: Client,
         app: App,
+        secret: Secret,
         in directory: Directory
     ) throws(APIError) -> [QueryField] {
         guard !parameters.exceedsLimit else { throw client.rejection(.malformedCall(client: client.id)) }
@@ -79,7 +82,7 @@ struct Logins: Sendable {
         }
         let account = [
             QueryField(name: "appid", value: app.id.rawValue),
-            QueryField(name: "secret", value: app.secret.reveal()),
+            QueryField(name: "secret", value: secret.reveal()),
         ]
         let others = given.filter { field in
             let isReplaced = account.contains { $0.name == field.foldedName }

@@ -27,6 +27,7 @@ struct TokenCalls: Sendable {
         try limiter.admit(caller.client, .calls)
         let (app, fields) = try check(request, to: path, by: caller, in: requester.directory)
         requester.attribution.record(app: app)
+        try app.requireToken()
         let call = Call(request, to: path, query: fields, as: .token(app, client: caller.client), from: requester)
 
         let slot = try requester.beginCall(in: slots, as: caller.client.id)
@@ -77,7 +78,7 @@ struct TokenCalls: Sendable {
     /// alone. Without this check, the new account's token could be sent to the old account's server.
     private func currentCredential(of app: App) async throws(APIError) -> Credential {
         let credential = try await tokens.token(of: app)
-        let account = app.spec.account(fingerprint: \.fingerprint)
+        let account = app.spec?.account(fingerprint: \.fingerprint)
         guard credential.account == account else {
             throw APIError(.serviceUnavailable, FetchFailure(.appRemoved).message, retryAfter: .seconds(1))
         }

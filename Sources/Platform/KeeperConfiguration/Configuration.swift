@@ -14,12 +14,17 @@ package struct Configuration: Sendable {
     /// The lease timing, and the durations from the `wechat` section.
     package var schedule: Schedule
     package var apps: [App]
+    /// The apps that are configured but left out of `apps`, because they have been imported.
+    package var ignoredApps: [AppID] = []
     /// May be empty, in which case a single node generates its own key.
     package var clients: [Client]
     /// Nil if alarms go only to the log and the console.
     package var alarms: AlarmSettings?
     /// Settings that are valid but probably unintended.
     package var warnings: [Problem] = []
+
+    /// Whether any client may change apps and clients at run time.
+    package var hasAdmin: Bool { clients.contains { $0.can(.admin) } }
 
     /// The cluster name used in alarms and for encryption.
     ///

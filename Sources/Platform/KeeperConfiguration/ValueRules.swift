@@ -6,9 +6,9 @@ package enum ValueRules {
         return value(text, environment: [name: text]).variable(name).secret() != nil
     }
 
-    /// Whether `text` is valid for `apps[].name`.
-    package static func allowsAppName(_ text: String, environment: [String: String]) -> Bool {
-        App.displayName(value(text, environment: environment)) != nil
+    /// Whether `text` is valid for `apps[].name`, taken literally.
+    package static func allowsAppName(_ text: String) -> Bool {
+        App.isDisplayName(text)
     }
 
     /// Whether `text` is valid for `cluster.redis`.

@@ -43,8 +43,35 @@ package struct WeChatAPI: Sendable {
     /// Tests the app's secret by fetching a token without invalidating the current one.
     ///
     /// Even a classic app is tested with a stable token, because `/cgi-bin/token` would invalidate the one in use.
-    package func verifySecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome {
-        await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
+    ///
+    /// - Returns: The outcome of the call, or nil if the app has no token and nothing was found wrong.
+    package func verifySecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome? {
+        guard app.hasToken else { return await verifyLoginSecret(of: app, before: deadline) }
+        return await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
+    }
+
+    /// Tests the secret of an app that has no token, by logging in with a code that cannot be valid.
+    ///
+    /// A website app cannot fetch a token at all, and logins need no entry on the IP allow-list. WeChat does not
+    /// document whether it checks the secret before the code, so a wrong secret may go unnoticed.
+    ///
+    /// - Returns: The failure, or nil if WeChat did not object to the secret or the app cannot log users in.
+    private func verifyLoginSecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome? {
+        guard let secret = app.secret, app.kind != .wecom else { return nil }
+        let isMiniProgram = app.kind == .miniProgram
+        let path = isMiniProgram ? "/sns/jscode2session" : "/sns/oauth2/access_token"
+        let codeName = isMiniProgram ? "js_code" : "code"
+        let query: KeyValuePairs = [
+            "appid": app.id.rawValue, "secret": secret.reveal(), codeName: "test", "grant_type": "authorization_code",
+        ]
+        do {
+            let response = try await send(for: app, before: deadline) { Self.get(path, query, at: $0) }
+            guard let reply = WeChatReply(response) else { return .unknown(Self.unexpected(response)) }
+            let rejection = reply.rejection(for: app, token: nil)
+            return rejection.reaction == .stop || reply.isBusy ? .rejected(rejection) : nil
+        } catch {
+            return .unknown(error.fetchFailure)
+        }
     }
 
     /// Tests a token by asking for WeChat's own IP addresses.
@@ -91,7 +118,7 @@ package struct WeChatAPI: Sendable {
 
     private static func request(for kind: CallKind, of app: App, at server: HTTPURL) -> CurlRequest {
         let appid = app.id.rawValue
-        let secret = app.secret.reveal()
+        let secret = app.secret?.reveal() ?? ""
         switch kind {
         case .classic:
             return get(

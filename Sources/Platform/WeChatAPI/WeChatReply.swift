@@ -59,7 +59,7 @@ package struct WeChatReply {
             entry = ErrorTable.entry(for: errcode, isWeCom: app.tokenType == .wecom)
         }
 
-        let sentSecret = token?.secret ?? app.secret.reveal()
+        let sentSecret = token?.secret ?? app.secret?.reveal() ?? ""
         let text = ErrorText(members.string("errmsg") ?? "", hiding: sentSecret)
 
         var error = WeChatError(entry.kind, errcode: errcode, app: app.id)

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Basics
+import KeeperConfiguration
 import KeeperRegistry
 import Localization
 
@@ -11,7 +12,8 @@ struct AppCommand: ParsableCommand {
             zh: "查看、添加、修改和删除应用，对整个集群生效。"
         ).translated,
         subcommands: [
-            List.self, Add.self, Change.self, SetSecret.self, SetCallback.self, Subscribe.self, Unsubscribe.self,
+            List.self, Show.self, Add.self, Import.self, Change.self, SetSecret.self, SetCallback.self, Subscribe.self,
+            Unsubscribe.self,
             Remove.self,
         ]
     )
@@ -41,6 +43,40 @@ struct AppCommand: ParsableCommand {
         }
     }
 
+    struct Show: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(en: "Show an app's settings, without its secrets.", zh: "查看应用的配置（不含密钥）。").translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            try node.print(try await node.get(path(of: appid)), describe: \JSONValue.yamlText)
+        }
+    }
+
+    struct Import: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Take over an app from the file or the environment, so that commands can change it.",
+                zh: "导入配置文件或环境变量里的应用，之后即可在线修改。"
+            ).translated,
+            discussion: Localized(
+                en: "The app keeps its token, passes and queued events. Its original entry is ignored permanently.",
+                zh: "token、通行证和待投递的事件都不受影响。导入后，原来的配置永久失效。"
+            ).translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let response = try await node.post(path(of: appid) + "/import")
+            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.importedApp(appid).translated }
+        }
+    }
+
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
@@ -56,7 +92,8 @@ struct AppCommand: ParsableCommand {
 
         func run() async throws {
             var settings = try options.settings()
-            settings["secret"] = try secret.read()
+            let hasToken = settings["api"] != .text(App.API.withoutToken.rawValue)
+            settings["secret"] = try hasToken ? secret.read() : secret.readIfGiven()
             let response = try await node.put(path(of: appid), settings, onlyIf: .isNew, isForced: secret.force)
             try node.printChange(response) { (_: ChangeReply) in AdminPhrase.addedApp(appid).translated }
         }
@@ -74,11 +111,12 @@ struct AppCommand: ParsableCommand {
         @Argument(help: appidHelp) var appid: String
         @OptionGroup var options: AppOptions
         @OptionGroup var unset: UnsetOption
+        @Flag(help: SecretOptions.forceHelp) var force = false
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
             let patch = try unset.patch(with: options.settings())
-            let response = try await node.put(path(of: appid), patch, onlyIf: .exists)
+            let response = try await node.put(path(of: appid), patch, onlyIf: .exists, isForced: force)
             try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
         }
     }

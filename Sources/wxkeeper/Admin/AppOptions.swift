@@ -6,6 +6,11 @@ import Localization
 ///
 /// Validation is left to the node.
 struct AppOptions: ParsableArguments {
+    static let apiHelp = ArgumentHelp(
+        en: "The token API to use: 'stable', 'classic', or 'none' for an app with only logins or callbacks.",
+        zh: "获取 token 的接口：stable（稳定版）、classic（普通版）或 none（只用于登录或回调，不获取 token）。"
+    )
+
     @Option(help: ArgumentHelp(en: "The app's display name.", zh: "应用名称。"))
     var name: String?
 
@@ -20,12 +25,7 @@ struct AppOptions: ParsableArguments {
     @Option(help: ArgumentHelp(en: "The corpid of a WeCom app.", zh: "企业微信的企业 ID。"))
     var corpid: String?
 
-    @Option(
-        help: ArgumentHelp(
-            en: "The token API to use: 'stable' or 'classic'.",
-            zh: "获取 token 的接口：stable（稳定版）或 classic（普通版）。"
-        )
-    )
+    @Option(help: apiHelp)
     var api: String?
 
     @Option(

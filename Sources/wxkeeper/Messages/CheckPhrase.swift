@@ -28,11 +28,10 @@ package enum CheckPhrase {
         )
     }
 
-    // MARK: --live
-
-    package static func addressFree(_ address: HostPort) -> Localized {
-        Localized(en: "\(address.description) is free", zh: "\(address.description) 可用")
-    }
+    package static let noLocalCopy = Localized(
+        en: "this node has not stored the cluster's run-time apps and clients yet; use --live to read them from Redis",
+        zh: "本节点还没有保存集群在线添加的应用和客户端；加上 --live 可以从 Redis 读取"
+    )
 
     package static func alreadyRunning(_ node: NodeName, on address: HostPort) -> Localized {
         Localized(
@@ -43,6 +42,8 @@ package enum CheckPhrase {
             zh: "节点 \(node) 已在 \(address.description) 上运行；如果它用的不是这份配置，请先停掉"
         )
     }
+
+    // MARK: --live
 
     package static func advertisesNonLocalHost(_ host: String) -> Localized {
         Localized(
@@ -70,6 +71,8 @@ package enum CheckPhrase {
         en: "WeChat accepts the secret from this machine",
         zh: "AppSecret 正确，本机可以获取 token"
     )
+
+    package static let needsNoToken = Localized(en: "needs no token (api: none)", zh: "不需要 token（api: none）")
 
     package static func appsNotChecked(count: Int) -> Localized {
         Localized(en: "apps not checked: \(count)", zh: "还有 \(count) 个应用未检查")

@@ -20,6 +20,10 @@ package enum InitPhrase {
     )
 
     package static let secretPrompt = Localized(en: "AppSecret (hidden)", zh: "AppSecret（输入时不显示）")
+    package static let optionalSecretPrompt = Localized(
+        en: "AppSecret (hidden; needed only for logins)",
+        zh: "AppSecret（输入时不显示；不需要登录可直接回车）"
+    )
     package static let secretRule = Localized(
         en: "expected 16 to 512 ASCII characters, without spaces or quotes",
         zh: "应为 16 到 512 个 ASCII 字符，不带空格和引号"
@@ -56,6 +60,13 @@ package enum InitPhrase {
         Localized(
             en: "\(verbatim: path) already exists; edit it, or choose another directory",
             zh: "\(verbatim: path) 已存在；请直接修改，或换一个目录"
+        )
+    }
+
+    package static func stateExists(_ path: String) -> Localized {
+        Localized(
+            en: "\(verbatim: path) holds the apps and clients of an earlier installation; move it away to start over",
+            zh: "\(verbatim: path) 里有之前安装留下的应用和客户端；如果要重新开始，请先移走该文件"
         )
     }
 
@@ -105,6 +116,16 @@ package enum InitPhrase {
         return Localized(
             en: "Wrote \(verbatim: names) to \(verbatim: directory). Check the setup and start the node:",
             zh: "已在 \(verbatim: directory) 生成 \(verbatim: names)。检查并启动节点："
+        )
+    }
+
+    package static func appStored(in directory: String) -> Localized {
+        Localized(
+            en: """
+                The app is stored in \(verbatim: directory), so keep that directory. Change the app with \
+                `wxkeeper app` or in the console.
+                """,
+            zh: "应用保存在 \(verbatim: directory)，请保留该目录。修改应用请用 `wxkeeper app` 或控制台。"
         )
     }
 

@@ -63,6 +63,39 @@ extension Message {
         )
     }
 
+    package static func appIgnored(_ app: AppID) -> Message {
+        Message(
+            code: "app-ignored",
+            severity: .warning,
+            summary: Localized(
+                en: "app \(app) was imported, so its entry in the file or the environment is ignored",
+                zh: "应用 \(app) 已导入，配置文件或环境变量里的原配置不再生效"
+            ),
+            advice: Localized(
+                en: "delete the entry, and manage the app with `wxkeeper app`",
+                zh: "请删除原配置，改用 `wxkeeper app` 管理"
+            )
+        )
+    }
+
+    package static func subscriberCannotPull(_ subscriber: String, client: String, exists: Bool) -> Message {
+        let reason =
+            exists
+            ? Localized(en: "may not listen to that app", zh: "无权拉取该应用的事件") : Localized(en: "does not exist", zh: "不存在")
+        return Message(
+            code: "subscriber-cannot-pull",
+            severity: .warning,
+            summary: Localized(
+                en: "subscriber \(subscriber) cannot pull its events, because client \(client) \(reason)",
+                zh: "订阅方 \(subscriber) 收不到事件：客户端 \(client) \(reason)"
+            ),
+            advice: Localized(
+                en: "use a client that has the app and the listen permission, or remove the subscriber",
+                zh: "请使用有 listen 权限且能访问该应用的客户端，或删除该订阅方"
+            )
+        )
+    }
+
     // MARK: Reloading
 
     package static func reloaded(apps: Int, clients: Int) -> Message {

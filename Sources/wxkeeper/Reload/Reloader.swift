@@ -107,7 +107,7 @@ final class Reloader: Service {
     /// Loads the configuration, or returns nil on timeout.
     private func readConfiguration() async throws -> Result<Configuration, ConfigurationError>? {
         try await BlockingWork.run(within: Self.readTimeout) { [source] in
-            Result { () throws(ConfigurationError) in try source.load() }
+            Result { () throws(ConfigurationError) in try Configuration.load(file: source.file, for: .checkOrReload) }
         }
     }
 
@@ -119,13 +119,15 @@ final class Reloader: Service {
             DefaultClients.warnIfKeyIsUnused(in: next, logger: logger)
         }
 
-        let summary = Message.reloaded(apps: next.apps.count, clients: next.clients.count)
+        let directory = node.directory.value
+        let served = directory.configuration
+        let summary = Message.reloaded(apps: served.apps.count, clients: served.clients.count)
         logger.log(summary, metadata: ["audit": .stringConvertible(true), "type": "reload"])
 
         var warnings = next.warnings.prefix(Self.maxProblems).map { $0.text(in: language) }
-        for alarm in certificateAlarms {
-            logger.log(alarm.message)
-            warnings.append(alarm.message.sentence(in: language))
+        for message in certificateAlarms.map(\.message) + DirectoryReview(directory).all.prefix(Self.maxProblems) {
+            logger.log(message)
+            warnings.append(message.sentence(in: language))
         }
 
         let unappliedSections = activeConfiguration.sectionsNeedingRestart(for: next)

@@ -1,6 +1,7 @@
 import Basics
 import Console
 import FoundationEssentials
+import KeeperConfiguration
 import Localization
 import TokenAPI
 
@@ -58,7 +59,7 @@ extension StatusDocument {
             table.add(
                 appLabel(appid: app.appid, name: app.name),
                 app.tokenType,
-                app.state.phrase.translated,
+                app.tokenType == App.API.withoutToken.rawValue ? "-" : app.state.phrase.translated,
                 timeText(seconds: app.secondsLeft),
                 timeText(seconds: app.nextAttemptSeconds)
             )

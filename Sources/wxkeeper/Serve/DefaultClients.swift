@@ -10,10 +10,11 @@ struct DefaultClients {
     private var programs: Client?
     private var admin: Client?
     private let hasFile: Bool
-    private var greeting: String?
 
     /// Determines which default keys the node needs, and generates any that are missing.
-    init(for configuration: Configuration, hasFile: Bool) throws(CommandError) {
+    ///
+    /// A dry run does not save the keys that it generates.
+    init(for configuration: Configuration, hasFile: Bool, isDryRun: Bool = false) throws(CommandError) {
         self.hasFile = hasFile
         let programsKey = DefaultKey(.programs, stateDirectory: configuration.node.state)
         let adminKey = DefaultKey(.admin, stateDirectory: configuration.node.state)
@@ -21,12 +22,10 @@ struct DefaultClients {
         let mayCreate = configuration.cluster == nil
 
         if needsDefaultAdmin(configuration), mayCreate || adminKey.exists {
-            admin = Client(adminKey: try adminKey.loadOrCreate())
+            admin = Client(adminKey: try adminKey.loadOrCreate(isDryRun: isDryRun))
         }
         if needsDefaultClient(configuration), mayCreate || programsKey.exists {
-            programs = Client(defaultKey: try programsKey.loadOrCreate())
-            let consoleKey = admin == nil ? programsKey : adminKey
-            greeting = Self.greeting(for: configuration, key: programsKey, consoleKey: consoleKey)
+            programs = Client(defaultKey: try programsKey.loadOrCreate(isDryRun: isDryRun))
         }
     }
 
@@ -50,7 +49,7 @@ struct DefaultClients {
     }
 
     private func needsDefaultAdmin(_ configuration: Configuration) -> Bool {
-        hasFile ? configuration.clients.isEmpty : !configuration.clients.contains { $0.can(.admin) }
+        hasFile ? configuration.clients.isEmpty : !configuration.hasAdmin
     }
 
     /// Logs a warning if the default key on disk no longer works.
@@ -64,8 +63,11 @@ struct DefaultClients {
     }
 
     /// Prints instructions for getting a token.
-    func printGreeting() {
-        guard let greeting else { return }
+    func printGreeting(for configuration: Configuration) {
+        guard programs != nil else { return }
+        let key = DefaultKey(.programs, stateDirectory: configuration.node.state)
+        let consoleKey = admin == nil ? key : DefaultKey(.admin, stateDirectory: configuration.node.state)
+        let greeting = Self.greeting(for: configuration, key: key, consoleKey: consoleKey)
 
         // Use a separate thread, because the write can block if nothing is reading standard output.
         _ = startThread { try? Terminal.print(greeting) }
@@ -82,7 +84,7 @@ struct DefaultClients {
     private static func greeting(for configuration: Configuration, key: DefaultKey, consoleKey: DefaultKey) -> String {
         let url = configuration.node.localURL.text
         var target = "/token"
-        if let app = configuration.apps.first {
+        if let app = configuration.apps.first(where: \.hasToken) {
             target += "?appid=\(app.id.rawValue.percentEncoded())"
         }
         let command = #"curl -H "Authorization: Bearer $(cat \#(key.path.shellQuoted))" '\#(url)\#(target)'"#

@@ -49,6 +49,9 @@ struct Keeper {
 
         let stores = try Stores(for: configuration, logger: logger)
         let registrar = try await Registrar(file: configuration, copy: stores.registryCopy, log: stores.registryLog)
+        for message in DirectoryReview(registrar.state.directory).all {
+            logger.log(message)
+        }
         let keyring = stores.keyring
         let version = Wxkeeper.configuration.version
         node = NodeService(
@@ -119,6 +122,9 @@ struct Keeper {
         shutdownTimeout = drain + callWaits + Self.shutdownMargin
         self.logger = logger
     }
+
+    /// The configuration, including the run-time apps and clients.
+    var configuration: Configuration { node.directory.value.configuration }
 
     /// Runs the node until SIGTERM or SIGINT, and returns when it has shut down.
     ///

@@ -27,12 +27,11 @@ struct ReleaseCommand: AsyncParsableCommand {
 
         // The secret is empty here. That is fine, because `release` doesn't encrypt or decrypt anything.
         let cluster = membership.cluster
-        let silent = Logger(label: "wxkeeper") { _ in SwiftLogNoOpLogHandler() }
         let store = RedisStore(
             cluster: cluster.name,
             route: cluster.redis,
             keyring: Keyring(cluster.secret),
-            logger: silent
+            logger: .silent
         )
         _ = try await store.perform(.release(membership.node), before: .now + Self.timeout)
     }

@@ -52,8 +52,7 @@ enum SecretCheck {
     ///
     /// A node must be able to start while Redis is unavailable, so the result is then empty. An alarm follows later.
     private static func unpreparedPeers(of node: NodeName, in cluster: ClusterSettings) async -> [NodeName] {
-        let silent = Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }
-        let store = RedisStore(cluster: cluster.name, route: cluster.redis, keyring: Keyring(cluster), logger: silent)
+        let store = RedisStore(cluster: cluster.name, route: cluster.redis, keyring: Keyring(cluster), logger: .silent)
         let members = try? await store.runningMembers(before: .now + redisTimeout)
         await store.close()
 

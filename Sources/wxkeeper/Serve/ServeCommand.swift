@@ -67,7 +67,7 @@ struct ServeCommand: AsyncParsableCommand {
             failedToDisableDumps = !disableDumps()
         }
 
-        let configuration = try config.load()
+        let configuration = try Configuration.load(file: config.file, for: .start)
         let log = NodeLog(format: logFormat, node: configuration.node.id.rawValue)
         defer { log.flush() }
         let logger = log.makeLogger(level: logLevel)
@@ -97,8 +97,9 @@ struct ServeCommand: AsyncParsableCommand {
 
     private func serve(_ configuration: Configuration, logger: Logger) async throws {
         // Check the ports first, so that a node that cannot listen never takes the lease or rotates a token.
-        if let failure = configuration.node.listen.bindFailure() { throw failure }
-        if let failure = configuration.node.publicAddress?.bindFailure() { throw failure }
+        for (_, address) in configuration.node.listenAddresses {
+            if let failure = address.bindFailure() { throw failure }
+        }
 
         let defaultClients = try DefaultClients(for: configuration, hasFile: config.file != nil)
 
@@ -112,16 +113,16 @@ struct ServeCommand: AsyncParsableCommand {
         )
         let address = configuration.node.listen.description
         try await keeper.run {
-            LocalNode.announce(configuration.node)
+            LocalNode.announce(configuration.node, configurationFile: config.file)
             logger.log(.listening(address: address), metadata: ["version": "\(Wxkeeper.configuration.version)"])
             Systemd.notifyReady()
-            defaultClients.printGreeting()
+            defaultClients.printGreeting(for: keeper.configuration)
         }
     }
 
     /// Raises the open file limit as far as allowed, and divides it among the features.
-    private func makeBudget(for node: NodeSettings, logger: Logger) -> ResourceBudget {
-        let descriptors = Int(clinux_raise_descriptor_limit())
+    private func makeBudget(for node: NodeSettings, logger: Logger) throws -> ResourceBudget {
+        let descriptors = try DescriptorLimit.raise()
         let budget = ResourceBudget(
             descriptors: descriptors,
             eventLoops: eventLoops,

@@ -55,7 +55,7 @@ struct Stores {
         eventKeyring = Keyring(cluster.secret, secondary: [cluster.secondarySecret, formerSecret].compactMap(\.self))
 
         registryLog = RegistryLog(in: store, cluster: cluster.name, keyring: keyring)
-        registryCopy = RegistryFile(folder: node.state, cluster: cluster.name, keyring: keyring)
+        registryCopy = RegistryFile(in: node.state, of: cluster)
     }
 
     private init(standalone node: NodeSettings, logger: Logger) throws(StoreError) {
@@ -69,6 +69,18 @@ struct Stores {
         formerSecret = nil
 
         registryLog = nil
-        registryCopy = RegistryFile(folder: directory, keyring: keyring)
+        registryCopy = RegistryFile(in: directory, of: nil)
+    }
+}
+
+extension RegistryFile {
+    /// Locates a node's copy of the registry, without locking or creating anything.
+    convenience init(in stateDirectory: String, of cluster: ClusterSettings?) {
+        if let cluster {
+            self.init(folder: stateDirectory, cluster: cluster.name, keyring: Keyring(cluster))
+        } else {
+            // A single node that has no secret generates one when it starts.
+            self.init(folder: stateDirectory, keyring: Keyring(FileStore.secret(in: stateDirectory) ?? .random()))
+        }
     }
 }

@@ -10,10 +10,14 @@ struct CheckCommand: AsyncParsableCommand {
         abstract: Localized(en: "Validate a configuration and report all errors.", zh: "检查配置，一次列出所有错误。").translated,
         discussion: Localized(
             en: """
-                Exits with status 78 if the configuration is invalid, 69 if Redis or WeChat is unreachable, or 1 if \
-                either rejects a request.
+                Also checks the ports and node.state, including run-time apps and clients, and changes nothing. Exits \
+                with status 78 if the configuration is invalid or the node could not start, 69 if Redis or WeChat is \
+                unreachable, or 1 if either rejects a request.
                 """,
-            zh: "退出码：78 配置有误，69 连不上 Redis 或微信，1 被 Redis 或微信拒绝。"
+            zh: """
+                同时检查端口和 node.state（含在线添加的应用和客户端），不做任何修改。\
+                退出码：78 配置有误或节点无法启动，69 连不上 Redis 或微信，1 被 Redis 或微信拒绝。
+                """
         ).translated
     )
 
@@ -23,38 +27,53 @@ struct CheckCommand: AsyncParsableCommand {
 
     @Flag(
         help: ArgumentHelp(
-            en: "Also test the port, Redis and the AppSecrets. Existing tokens remain valid.",
-            zh: "同时实测端口、Redis 和 AppSecret，不影响正在使用的 token。"
+            en: "Also test Redis and the AppSecrets. Existing tokens remain valid.",
+            zh: "同时实测 Redis 和 AppSecret，不影响正在使用的 token。"
         )
     )
     var live = false
 
     func run() async throws {
-        let configuration = try config.load()
-        warnIfRunAsRoot()
-        for warning in configuration.warnings {
-            Terminal.warn(warning.text(in: .user))
+        let isPackaged = directory?.isPackaged == true
+        var environment = ProcessEnvironment.variables
+        if isPackaged, environment["STATE_DIRECTORY"] == nil {
+            environment["STATE_DIRECTORY"] = NodeDirectory.serviceState
         }
-        if let warning = try await SecretCheck.run(on: configuration) {
-            Terminal.warn(warning.sentence(in: .user))
-        }
-        try Terminal.print(CheckPhrase.valid.translated)
-        try Terminal.print(summary(of: configuration).text)
-        guard live else { return }
+        let loaded = try Configuration.load(file: config.file, environment: environment, for: .checkOrReload)
+        try DescriptorLimit.raise()
+        var start = StartCheck(loaded, file: config.file, isPackaged: isPackaged)
+        await start.run(readsRedis: live)
 
-        try Terminal.print("")
-        let failures = await LiveCheck(configuration: configuration).run()
+        warnIfRunAsRoot()
+        for warning in loaded.warnings.map({ $0.text(in: .user) }) + start.warnings {
+            Terminal.warn(warning)
+        }
+        for error in start.errors {
+            Terminal.error(error)
+        }
+        if start.errors.isEmpty {
+            try Terminal.print(CheckPhrase.valid.translated)
+            try Terminal.print(summary(of: start.configuration).text)
+        }
+
+        var failures = start.errors.map { CommandError(.configuration, translated: $0) }
+        if live {
+            try Terminal.print("")
+            failures += await LiveCheck(configuration: start.configuration).run()
+        }
         if let exitCode = ExitCode(mostSevereOf: failures) { throw exitCode }
+    }
+
+    private var directory: NodeDirectory? {
+        config.file.map { NodeDirectory(path: URL(filePath: $0).deletingLastPathComponent().path) }
     }
 
     /// Warns that running as root hides any file permission problems the service would have.
     private func warnIfRunAsRoot() {
         // Skip the warning under systemd. The unit needs root to read the credentials, and by then the node has already
         // loaded the files as its own user.
-        guard let file = config.file, ProcessEnvironment.value(of: "CREDENTIALS_DIRECTORY") == nil else { return }
-
-        let directory = NodeDirectory(path: URL(filePath: file).deletingLastPathComponent().path)
-        if directory.isForService {
+        guard ProcessEnvironment.value(of: "CREDENTIALS_DIRECTORY") == nil else { return }
+        if directory?.isForService == true {
             Terminal.warn(CheckPhrase.runAsService(user: NodeDirectory.serviceUser).translated)
         }
     }
@@ -81,7 +100,7 @@ struct CheckCommand: AsyncParsableCommand {
     private func list(_ names: [String]) -> String {
         guard !names.isEmpty else { return "-" }
 
-        var items = Array(names.prefix(Self.maxListedNames))
+        var items = Array(names.sorted().prefix(Self.maxListedNames))
         if names.count > items.count {
             items.append("+\(names.count - items.count)")
         }

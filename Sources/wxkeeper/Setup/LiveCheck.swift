@@ -1,7 +1,6 @@
 import Basics
 import CallLog
 import Callbacks
-import CurlClient
 import KeeperConfiguration
 import KeeperCore
 import KeeperStore
@@ -10,24 +9,16 @@ import Logging
 import Storage
 import WeChatAPI
 
-/// Checks that a node could start, without affecting one that is already running.
+/// Tests Redis and WeChat, without affecting a node that is already running.
 struct LiveCheck {
     private static let maxApps = 100
-    private static let nodeTimeout = Duration.seconds(5)
     private static let weChatTimeout = Duration.seconds(10)
 
     let configuration: Configuration
 
     /// Runs all checks, prints one line for each, and returns the failures.
     func run() async -> [CommandError] {
-        let node = configuration.node
         var failures: [CommandError] = []
-        for (key, address) in [("node.listen", node.listen), ("node.public", node.publicAddress)] {
-            if let address, let failure = await report(key, { try await checkPort(at: address) }) {
-                failures.append(failure)
-            }
-        }
-
         if let cluster = configuration.cluster {
             warnIfAdvertisingNonLocalHost()
             if let failure = await report("Redis", { try await checkRedis(cluster) }) {
@@ -53,24 +44,10 @@ struct LiveCheck {
 
     // MARK: The node
 
-    private func checkPort(at address: HostPort) async throws -> Localized {
-        guard let failure = address.bindFailure() else { return CheckPhrase.addressFree(address) }
-        guard await isNodeRunning() else { throw failure }
-        return CheckPhrase.alreadyRunning(configuration.node.id, on: address)
-    }
-
-    /// Whether the process that is using the port is a node with this name.
-    private func isNodeRunning() async -> Bool {
-        let node = configuration.node
-        let request = CurlRequest(node.localURL.appending(path: "/livez"), caFile: node.peersCA)
-        let response = try? await CurlClient.shared.send(request, timeout: Self.nodeTimeout)
-        return response?.header("X-Wxkeeper-Node") == node.id.rawValue
-    }
-
     private func warnIfAdvertisingNonLocalHost() {
         let host = configuration.node.advertise.address.host
 
-        // `checkPort` has already tested the listen address.
+        // `StartCheck` has already tested the listen address.
         guard host != configuration.node.listen.host else { return }
 
         let isOwnAddress = HostPort(host: host, port: 0).bindFailure() == nil
@@ -163,6 +140,8 @@ struct LiveCheck {
     /// The success message cannot include our public IP address, because WeChat only reports that in errors.
     private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
+        case nil:
+            return CheckPhrase.needsNoToken
         case .rejected(let rejection):
             throw rejection.failure
         case .notSent(let failure), .unknown(let failure, _):

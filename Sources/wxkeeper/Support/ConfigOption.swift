@@ -1,5 +1,4 @@
 import ArgumentParser
-import KeeperConfiguration
 import Localization
 
 struct ConfigOption: ParsableArguments {
@@ -13,9 +12,4 @@ struct ConfigOption: ParsableArguments {
         completion: .file()
     )
     var file: String?
-
-    /// Loads the configuration from the file and the environment.
-    func load() throws(ConfigurationError) -> Configuration {
-        try Configuration(file: file, environment: ProcessEnvironment.variables)
-    }
 }

@@ -25,8 +25,9 @@ struct DefaultKey {
         return try Secret(file: path, source: path)
     }
 
-    func loadOrCreate() throws(CommandError) -> Secret {
+    func loadOrCreate(isDryRun: Bool) throws(CommandError) -> Secret {
         if !exists {
+            if isDryRun { return .random() }
             try PrivateFile.create(at: path, text: Secret.random().reveal())
         }
         return try Secret(file: path, source: path)

@@ -18,7 +18,8 @@ extension HostPort {
         return CommandError(.configuration, CommandPhrase.cannotListen(on: self, reason: reason))
     }
 
-    private func bindErrno() -> Int32? {
+    /// Like `bindFailure`, but returns the `errno`.
+    func bindErrno() -> Int32? {
         guard let address = try? SocketAddress.makeAddressResolvingHost(host, port: port) else { return EADDRNOTAVAIL }
         let descriptor = socket(address.protocol.rawValue, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(descriptor) }

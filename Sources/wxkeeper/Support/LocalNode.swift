@@ -2,6 +2,7 @@ import Basics
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
+import KeeperCore
 import NIOCore
 
 /// The running node that owns a state directory, which is the only server that may be sent the keys in it.
@@ -9,7 +10,15 @@ import NIOCore
 /// Any user of the machine can listen on another loopback port, or on the node's own port while it is stopped. So the
 /// node writes its address to a file, and holds a lock on that file until it exits.
 struct LocalNode {
+    private struct Announcement: Codable {
+        let address: String
+        let ports: [Int]
+        let name: NodeName
+        let configurationFile: String?
+    }
+
     private let address: HostPort
+    private let announcement: Announcement
 
     /// Returns nil unless the node is running.
     init?(stateDirectory: String) {
@@ -21,23 +30,43 @@ struct LocalNode {
 
         let isLocked = flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK
         guard isLocked, let contents = FileManager.default.contents(atPath: path) else { return nil }
-        guard let address = HostPort(String(utf8: contents)) else { return nil }
+        guard let announcement = try? JSON.decode(Announcement.self, from: Array(contents)) else { return nil }
+        guard let address = HostPort(announcement.address) else { return nil }
+        self.announcement = announcement
         self.address = address
     }
 
     /// Records that this process is listening.
     ///
     /// If the file cannot be written, the commands ask for a key.
-    static func announce(_ node: NodeSettings) {
+    static func announce(_ node: NodeSettings, configurationFile: String?) {
         let resolved = try? SocketAddress.makeAddressResolvingHost(node.listen.host, port: node.listen.port)
         guard let host = resolved?.ipAddress else { return }
+        let announcement = Announcement(
+            address: HostPort(host: host, port: node.listen.port).description,
+            ports: node.listenAddresses.map(\.address.port),
+            name: node.id,
+            configurationFile: ReloadSocket.identity(ofFile: configurationFile)
+        )
 
         // SAFETY: `open` only reads the path and does not retain it.
         let descriptor = unsafe open(path(in: node.state), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { return }
-        _ = Terminal.write(HostPort(host: host, port: node.listen.port).description, to: descriptor)
+        _ = Terminal.write(String(utf8: JSON.encode(announcement)), to: descriptor)
         // The descriptor stays open, because closing it would release the lock.
         flock(descriptor, LOCK_EX)
+    }
+
+    /// Whether this is the port of `node.listen` or `node.public`.
+    func uses(port: Int) -> Bool {
+        announcement.ports.contains(port)
+    }
+
+    /// Whether these settings are meant for this node's next start, rather than for a second node next to it.
+    func isDescribed(by node: NodeSettings, in configurationFile: String?) -> Bool {
+        let hasSameFile = announcement.configurationFile == ReloadSocket.identity(ofFile: configurationFile)
+        let hasSameIdentity = hasSameFile && announcement.name == node.id
+        return hasSameIdentity || uses(port: node.listen.port)
     }
 
     /// Returns the URL to use in place of `url`, or nil if `url` may lead to another server.

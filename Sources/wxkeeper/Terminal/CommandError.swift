@@ -47,7 +47,6 @@ extension CommandError {
         case let failure as FetchFailure: self.init(fetch: failure)
         case let error as StoreError: self.init(store: error)
         case let failure as RedisInspection.Failure: self.init(inspection: failure)
-        case let failure as SecretCheck.Failure: self.init(.configuration, failure.message.fullText)
         default: return nil
         }
     }

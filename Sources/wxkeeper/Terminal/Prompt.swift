@@ -81,4 +81,17 @@ extension Prompt {
         )
         return try prompt.answer(given: given?.reveal(), isValid: ValueRules.allowsAppSecret)
     }
+
+    /// Prompts for the AppSecret of an app without a token, and returns nil if the answer is empty.
+    static func optionalAppSecret(given: String? = nil) throws -> String? {
+        let prompt = Prompt(
+            message: InitPhrase.optionalSecretPrompt,
+            rule: InitPhrase.secretRule,
+            option: "--secret-file",
+            defaultAnswer: "",
+            isHidden: true
+        )
+        let secret = try prompt.answer(given: given) { $0.isEmpty || ValueRules.allowsAppSecret($0) }
+        return secret.isEmpty ? nil : secret
+    }
 }

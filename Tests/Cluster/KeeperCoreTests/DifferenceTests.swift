@@ -97,7 +97,7 @@ struct DifferenceTests {
         var app = App(id: CredentialID.wecom.app, secret: Secret(""), tokenType: .wecom, tickets: [.jsapi])
         change(&app)
         for node in cluster.running {
-            node.handle(.configured([app.spec]))
+            node.handle(.configured([app].compactMap(\.spec)))
         }
 
         cluster.run(for: 130, every: 1) {

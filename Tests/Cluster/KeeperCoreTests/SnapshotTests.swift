@@ -67,7 +67,7 @@ struct SnapshotTests {
         cluster.world.observer = { node, action in
             guard case .send(.store) = action else { return }
             node.after(0) {
-                node.handle(.configured([moved.spec]))
+                node.handle(.configured([moved].compactMap(\.spec)))
                 servesDuringWrite = node.read(.classic) != nil
                 node.kill()
             }

@@ -142,7 +142,7 @@ import Testing
             extraClients: "{ id: renewed, key: { value: a-new-key-for-the-file }, apps: all }"
         )
         file.clients[0].id = "renamed"
-        fixture.registry.file = Directory(file)
+        fixture.registry.setFile(file)
 
         #expect(!fixture.accepts(fileKey))
         #expect(fixture.accepts("a-new-key-for-the-file"))
@@ -222,7 +222,7 @@ import Testing
         let file = try makeConfiguration(extraApps: "{ appid: wxnew, name: filed, secret: { value: \(appSecret) } }")
         #expect(fixture.registry.newConflicts(with: file) == [.app(AppID("wxnew"))])
 
-        fixture.registry.file = Directory(file)
+        fixture.registry.setFile(file)
 
         #expect(fixture.directory.app(id: "wxnew")?.name == "filed")
         #expect(fixture.registry.failures == [.conflict(.app(AppID("wxnew")))])
@@ -233,10 +233,10 @@ import Testing
         let file = fixture.registry.file
         var withoutMirrors = file.configuration
         withoutMirrors.apps[0].mirrors = []
-        fixture.registry.file = Directory(withoutMirrors)
+        fixture.registry.setFile(withoutMirrors)
         try fixture.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","publish":["seed"]}"#))
 
-        fixture.registry.file = file
+        fixture.registry.setFile(file.configuration)
 
         #expect(fixture.directory.app(id: "wxnew")?.mirrors == [])
         #expect(fixture.registry.failures == [.conflict(.app(AppID("wxnew")))])
@@ -267,7 +267,7 @@ import Testing
     @Test mutating func `an app can still be changed after the file has taken its mirror key`() throws {
         try fixture.make(.putApp("wx1", #"{"secret":"\#(appSecret)","publish":["wxjava-mp"]}"#))
         let rival = "{ appid: wx2, secret: { value: \(appSecret) }, publish: [{ key: 'wx:access_token:wx1' }] }"
-        fixture.registry.file = Directory(try makeConfiguration(extraApps: rival))
+        fixture.registry.setFile(try makeConfiguration(extraApps: rival))
 
         #expect(fixture.outcome(of: try .putApp("wx1", #"{"name":"Shop"}"#)) == "accepted")
     }

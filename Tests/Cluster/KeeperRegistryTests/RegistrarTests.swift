@@ -199,6 +199,17 @@ extension Registrar.State {
         }
     }
 
+    @Test func `without Redis, only a node that has synchronized before trusts its empty registry`() async throws {
+        try await Harness.with { harness in
+            try await harness.run("old")
+            await harness.redis.stop()
+            try await harness.run("new")
+
+            #expect(try await harness.run("new").directory.mayBeIncomplete)
+            #expect(try await !harness.run("old").directory.mayBeIncomplete)
+        }
+    }
+
     @Test func `a change fails with a definite error when Redis is out of memory`() async throws {
         try await Harness.with { harness in
             try await harness.run("a") { registrar in

@@ -57,6 +57,27 @@ import WeChatSimulator
         }
     }
 
+    @Test func `an import needs every member to agree, and does not affect reads`() async throws {
+        try await withCluster { cluster in
+            let admin = cluster.admin(0)
+            let path = "/admin/apps/\(stable)/import"
+            let other = cluster.nodes[2]
+            await other.kill()
+            #expect(try await admin.send("POST", path).text.contains("absent"))
+
+            try other.configure(replacing: "api: stable", with: "api: stable, js-domains: [a.cn]")
+            try await other.start()
+            try await eventually(admin, shows: #""apps_differ":true"#)
+            #expect(try await admin.send("POST", path).text.contains("configured differently"))
+
+            try other.reload(replacing: ", js-domains: [a.cn]", with: "")
+            await cluster.expectNoClientImpact {
+                try await eventually("the import succeeds") { try await admin.send("POST", path).status == 200 }
+            }
+            try await eventually(cluster.admin(2), shows: #""source":"api""#)
+        }
+    }
+
     @Test func aFrozenNodeIsListedAsPendingAndCatchesUp() async throws {
         try await withCluster { cluster in
             let frozen = try await cluster.follower()

@@ -50,6 +50,7 @@ import WeChatSimulator
     @Test func liveCheckTestsWeChatEvenIfWeComIsUnreachable() async throws {
         try await Machine.with { machine in
             let yaml = """
+                node: { listen: "\(machine.address)" }
                 wechat: { wecom-url: 'http://127.0.0.1:1' }
                 apps:
                   - { appid: hr, kind: wecom, corpid: ww1, secret: { value: \(appSecret) } }

@@ -8,7 +8,7 @@ import WeChatSimulator
     @Test func thePrintedCommandsWorkAndNothingIsOverwritten() async throws {
         try await Machine.with { machine in
             let printed = try await machine.run("\(initialize) --listen \(machine.address) 'my node'").checked()
-            #expect(try await machine.run("stat -c %a my*/* | uniq").output == "600\n")
+            #expect(try await machine.run("find my* -type f -printf '%m\\n' | uniq").output == "600\n")
             #expect(try await machine.run("\(initialize) 'my node'").terminationStatus == .exited(64))
 
             let commands = printed.matches(of: /\n  (?<command>wxkeeper .*)/).map { String($0.command) }
@@ -37,11 +37,14 @@ import WeChatSimulator
         }
     }
 
-    @Test func theKindOptionIsWrittenToTheConfiguration() async throws {
+    @Test func `the first app can be changed with commands`() async throws {
         try await Machine.with { machine in
-            try await machine.run("\(initialize) a --kind mini-program").checked()
+            try await machine.run("\(initialize) a --kind mini-program --listen \(machine.address)").checked()
+            try await machine.serve("wxkeeper serve --config a/wxkeeper.yaml")
 
-            #expect(try await machine.run("cat a/wxkeeper.yaml").output.contains("kind: mini-program"))
+            let app = try await machine.run("wxkeeper app set \(appid) --name Shop --key-file a/admin.key --json")
+
+            #expect(app.output.contains(#""kind":"mini-program""#))
         }
     }
 
@@ -161,7 +164,10 @@ import WeChatSimulator
 
             let port = try machine.sandbox.port()
             try await machine.run("wxkeeper init b --join a --id b --listen 127.0.0.1:\(port)").checked()
-            #expect(try await machine.run("ls b").output == "appsecret\ncluster-secret\nwxkeeper.yaml\n")
+            #expect(try await machine.run("ls b").output == "cluster-secret\nwxkeeper.yaml\n")
+            #expect(
+                try await machine.run("wxkeeper check --live --config b/wxkeeper.yaml").output.contains("✓ \(appid)")
+            )
 
             // The leader does not step down until it has seen the other node.
             try await machine.serve("wxkeeper serve --config b/wxkeeper.yaml", on: port)

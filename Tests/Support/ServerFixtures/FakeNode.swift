@@ -55,7 +55,7 @@ final class FakeNode: NodeAPI {
         node.confirmedAt = .seconds(100)
         node.lastEventAt = .seconds(100)
 
-        let specs = configuration.apps.flatMap { $0.spec.credentials(fingerprint: \.fingerprint) }
+        let specs = configuration.apps.compactMap(\.spec).flatMap { $0.credentials(fingerprint: \.fingerprint) }
         let snapshot = Snapshot(node: node, credentials: specs.map { CredentialState(spec: $0) })
         current = Mutex(State(snapshot: snapshot))
         for spec in specs {

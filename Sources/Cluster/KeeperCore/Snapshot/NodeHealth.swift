@@ -12,6 +12,8 @@ package struct NodeHealth: Equatable, Sendable {
         case stuck
         /// It has not read the store yet.
         case starting
+        /// It started with empty state, and has not read the apps and clients that were changed at run time.
+        case awaitingChanges = "awaiting-changes"
         /// The leader has not yet tried to fetch every token.
         case awaitingTokens = "awaiting-tokens"
         case noValidToken = "no-valid-token"

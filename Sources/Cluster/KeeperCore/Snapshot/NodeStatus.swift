@@ -55,6 +55,23 @@ package struct CredentialStatus: Equatable, Sendable {
     package var isHealthy: Bool { condition == .healthy }
 }
 
+extension CredentialStatus {
+    /// A placeholder that lets an app without a token be listed with the others.
+    ///
+    /// Its `tokenType` has no meaning.
+    package init(placeholderFor app: AppID) {
+        self.init(
+            id: CredentialID(app),
+            tokenType: .stable,
+            condition: .healthy,
+            version: 0,
+            epoch: 0,
+            isInDoubt: false,
+            rotationsToday: 0
+        )
+    }
+}
+
 /// Tokens that died although no node in this cluster replaced them.
 package struct ExternalRotations: Hashable, Sendable {
     /// How many this node has seen.

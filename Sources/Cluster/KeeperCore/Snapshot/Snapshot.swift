@@ -10,6 +10,8 @@ package struct Snapshot: Sendable {
     package private(set) var credentials: [CredentialID: CredentialState] = [:]
     /// Whether the store is a file, so that alarms must not mention Redis.
     package var isSingleNode = false
+    /// Whether the cluster may have apps and clients that this node has never seen.
+    package var mayLackChanges = false
 
     /// The app that each current and previous token belongs to.
     ///
@@ -144,7 +146,8 @@ package struct Snapshot: Sendable {
             switch reason {
             case .draining: node.isDraining
             case .stuck: now - node.lastEventAt >= Schedule.stuckAfter
-            case .starting: node.confirmedAt == nil && (credentials.isEmpty || awaitsAnyToken(at: now))
+            case .starting: node.confirmedAt == nil && awaitsAnyToken(at: now)
+            case .awaitingChanges: mayLackChanges
             case .awaitingTokens: node.awaitsLeader && awaitsAnyToken(at: now)
             case .noValidToken: hasNoValidToken(at: now)
             case .outOfSync: credentials.values.contains(where: \.isOutOfSync)

@@ -20,7 +20,9 @@ package struct ClusterProblem: Hashable, Codable, Sendable {
 /// node serves it, but omits those that are only a consequence of another.
 package struct Diagnosis: Sendable {
     /// The readiness failures that are not already covered by a store or app alarm.
-    private static let nodeLevelReasons: Set<NodeHealth.ReasonNotReady> = [.draining, .stuck, .outOfSync]
+    private static let nodeLevelReasons: Set<NodeHealth.ReasonNotReady> = [
+        .draining, .stuck, .awaitingChanges, .outOfSync,
+    ]
 
     package let snapshot: Snapshot
     package let now: Instant

@@ -23,13 +23,20 @@ struct ChangeCoordinator: Sendable {
     let registrar: Registrar
     let weChat: WeChatAPI
     let peers: PeerClient
+    let inventories: InventoryMonitor
     let table: ReadTable
     let inbox: LoopInbox
     let clock: NodeClock
 
-    func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
+    func make(_ request: ChangeRequest, absentMembers: [NodeName]) async throws(ChangeRejection) -> ChangeReceipt {
         if case .putApp = request.action {
             try await verifyNewSecret(in: request)
+        }
+        if case .importApp = request.action {
+            // Report problems with the app itself first.
+            _ = try await registrar.preview(request)
+            guard absentMembers.isEmpty else { throw .membersAbsent(absentMembers) }
+            try await requireAgreement(about: request.item)
         }
 
         do {
@@ -57,10 +64,12 @@ struct ChangeCoordinator: Sendable {
     private func verifyNewSecret(in request: ChangeRequest) async throws(ChangeRejection) {
         guard let app = try await registrar.preview(request).app else { return }
         let previous = registrar.state.directory.app(id: app.id.rawValue)
-        if app.secret == previous?.secret, app.corporation == previous?.corporation { return }
+        let hasSameSecret = app.secret == previous?.secret && app.corporation == previous?.corporation
+        let gainsToken = app.hasToken && previous?.hasToken == false
+        if hasSameSecret, !gainsToken { return }
 
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
-        case .issued:
+        case .issued, nil:
             return
         case .rejected(let rejection) where rejection.reaction == .stop:
             throw .secretRejected(rejection.failure)
@@ -69,6 +78,21 @@ struct ChangeCoordinator: Sendable {
         case .notSent(let failure), .unknown(let failure, _):
             guard request.isForced else { throw .secretUnchecked(failure) }
         }
+    }
+
+    /// Throws unless every peer's file has the same settings for the item as ours.
+    ///
+    /// Otherwise an import could silently replace a node's newer AppSecret with an older one.
+    private func requireAgreement(about item: Inventory.Item) async throws(ChangeRejection) {
+        let ours = inventories.inventory.items[item]
+        var differing: [NodeName] = []
+        for peer in await stateAfterNextTick().peers {
+            guard let theirs = await peers.inventory(of: peer) else { throw .membersAbsent([peer.name]) }
+            if theirs.items[item] != ours {
+                differing.append(peer.name)
+            }
+        }
+        guard differing.isEmpty else { throw .nodesDiffer(differing) }
     }
 
     /// The peers that have not confirmed the change.

@@ -72,8 +72,8 @@ struct ActionPerformer: Sendable {
     /// then called the new account, its token would be stored under the old one, and nodes that have not reloaded would
     /// serve it. A probe would send the old account's token to the new account's server.
     private func app(_ id: AppID, expectingAccount plannedAccount: Fingerprint?) -> App? {
-        guard let app = directory[id] else { return nil }
-        let account = app.spec.account(fingerprint: \.fingerprint)
+        guard let app = directory[id], let spec = app.spec else { return nil }
+        let account = spec.account(fingerprint: \.fingerprint)
         return account == plannedAccount ? app : nil
     }
 

@@ -30,6 +30,16 @@ extension NodeHealth.ReasonNotReady {
                     zh: "如果长时间未恢复，请运行 `wxkeeper check --live`"
                 )
             )
+        case .awaitingChanges:
+            Message(
+                code: "not-ready.awaiting-changes",
+                severity: .critical,
+                summary: Localized(
+                    en: "this node started with empty state, and has not loaded the run-time apps and clients yet",
+                    zh: "本节点启动时没有本地数据，还没有加载在线添加的应用和客户端"
+                ),
+                advice: Localized(en: "restore its connection to Redis", zh: "请恢复它与 Redis 的连接")
+            )
         case .awaitingTokens:
             Message(
                 code: "not-ready.awaiting-tokens",

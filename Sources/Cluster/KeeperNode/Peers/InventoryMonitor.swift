@@ -12,14 +12,12 @@ final class InventoryMonitor: Sendable {
     ///
     /// The inventory is built on demand, because it is rarely needed and these lists are in memory anyway.
     private struct Source {
-        let apps: [App]
-        let clients: [Client]
+        let file: Directory
         let digest: Fingerprint
 
-        init(_ configuration: Configuration) {
-            apps = configuration.apps
-            clients = configuration.clients
-            digest = Inventory(apps: apps, clients: clients).digest
+        init(_ file: Directory) {
+            self.file = file
+            digest = Inventory(apps: file.configuration.apps, clients: file.configuration.clients).digest
         }
     }
 
@@ -40,8 +38,8 @@ final class InventoryMonitor: Sendable {
     private let peers: PeerClient
     private let table: ReadTable
 
-    init(_ configuration: Configuration, peers: PeerClient, table: ReadTable) {
-        source = Mutex(Source(configuration))
+    init(_ file: Directory, peers: PeerClient, table: ReadTable) {
+        source = Mutex(Source(file))
         self.peers = peers
         self.table = table
     }
@@ -53,13 +51,14 @@ final class InventoryMonitor: Sendable {
     ///
     /// - Complexity: O(n) in the number of apps and clients.
     var inventory: Inventory {
-        let source = source.withLock { $0 }
+        let source = source.withLock { $0.file.configuration }
         return Inventory(apps: source.apps, clients: source.clients)
     }
 
-    /// Switches to the apps and clients from a reloaded configuration.
-    func configure(_ configuration: Configuration) {
-        let next = Source(configuration)
+    /// Switches to the apps and clients in `file`, if a reload or an import has replaced it.
+    func configure(_ file: Directory) {
+        guard source.withLock({ $0.file !== file }) else { return }
+        let next = Source(file)
         source.withLock { $0 = next }
     }
 

@@ -4,6 +4,7 @@ package import KeeperCore
 import Localization
 package import Logging
 import NIOCore
+import Storage
 import Threads
 
 /// The single-node store: a `MemoryStore` that saves its records and history in one encrypted file.
@@ -67,6 +68,13 @@ package actor FileStore: Store {
     /// Reads the single-node secret from `folder`, or returns nil if it is missing or unreadable.
     package static func secret(in folder: String) -> Secret? {
         try? StateFile.readSecret(in: folder)
+    }
+
+    /// Throws if `init` could not open the files in `folder`, but neither locks nor changes anything.
+    package static func checkAccess(to folder: String) throws(StoreError) {
+        try StateDirectory.checkLockFile(in: folder)
+        _ = try StateFile.readSecret(in: folder)
+        _ = try StateFile.readEncrypted(in: folder)
     }
 
     // MARK: Store

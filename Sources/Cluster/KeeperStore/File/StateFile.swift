@@ -82,7 +82,7 @@ final class StateFile: Sendable {
     ///
     /// A read error is thrown instead of being treated as corruption, because the file may still be intact.
     func read() throws(StoreError) -> Contents? {
-        guard let encrypted = try Self.readIfPresent(folder + "/state") else { return Contents() }
+        guard let encrypted = try Self.readEncrypted(in: folder) else { return Contents() }
         guard let plain = keyring.decrypt([UInt8](encrypted), context: Self.context) else { return nil }
 
         var contents = Contents()
@@ -97,6 +97,11 @@ final class StateFile: Sendable {
             }
         }
         return contents
+    }
+
+    /// Returns nil if the file is missing.
+    static func readEncrypted(in folder: String) throws(StoreError) -> Data? {
+        try readIfPresent(folder + "/state")
     }
 
     private static func readIfPresent(_ path: String) throws(StoreError) -> Data? {

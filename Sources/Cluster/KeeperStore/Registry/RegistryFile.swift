@@ -8,7 +8,7 @@ import Threads
 
 /// A node's local copy of the registry's entries: JSON lines, encrypted as a whole and replaced atomically.
 ///
-/// The file is created with the first entry, so a node that only uses its configuration file needs no directory. The
+/// A node that only uses its configuration file never creates the file, and so needs no directory. To write it, the
 /// caller must hold the directory's lock. See `StateDirectory`.
 package final class RegistryFile: Sendable {
     /// The file exists, but cannot be read or decrypted.
@@ -22,6 +22,8 @@ package final class RegistryFile: Sendable {
         package var records: [[UInt8]] = []
         /// Whether the records were encrypted with an earlier key, and still have to be saved with the current one.
         package var needsSaving = false
+        /// Whether the node has no copy, as opposed to a copy without entries.
+        package var isMissing = false
     }
 
     private static let name = "registry"
@@ -29,6 +31,10 @@ package final class RegistryFile: Sendable {
     ///
     /// The name is needed to decrypt the rest.
     private static let headerPrefix = "cluster: "
+    /// A copy without entries is this prefix followed by the cluster name.
+    ///
+    /// It is not encrypted, so that it never stops a node whose secret or cluster has changed.
+    private static let emptyPrefix = "empty: "
     private static let newline = UInt8(ascii: "\n")
     private static let writeTimeout = Duration.seconds(2)
 
@@ -53,14 +59,16 @@ package final class RegistryFile: Sendable {
         self.keyring = keyring
     }
 
+    package var path: String { "\(folder)/\(Self.name)" }
+
     /// Reads the file, blocking the calling thread.
     ///
     /// A cluster node also accepts a file that it wrote as a single node, or one that it wrote with
     /// `cluster.secondary-secret` under any cluster name.
     package func read() throws(Unusable) -> Contents {
-        let path = "\(folder)/\(Self.name)"
-        guard FileManager.default.fileExists(atPath: path) else { return Contents() }
+        guard FileManager.default.fileExists(atPath: path) else { return Contents(isMissing: true) }
         guard let bytes = FileManager.default.contents(atPath: path) else { throw Unusable(path: path) }
+        if bytes.starts(with: Self.emptyPrefix.utf8) { return Contents(isMissing: bytes != emptyCopy) }
 
         let (writtenCluster, encrypted) = Self.splitHeader(from: bytes)
         if let records = Self.decrypt(encrypted, of: cluster, with: keyring.primary) {
@@ -78,6 +86,8 @@ package final class RegistryFile: Sendable {
     /// After `timedOut`, they may still be written.
     package func write(_ records: [[UInt8]]) async throws(StoreError) {
         try await onQueue { [self] () throws(StoreError) in
+            guard !records.isEmpty else { return try OpenFile.replace(Self.name, in: folder, with: emptyCopy) }
+
             var plain: [UInt8] = []
             plain.reserveCapacity(records.reduce(0) { $0 + $1.count + 1 })
             for record in records {
@@ -108,6 +118,8 @@ package final class RegistryFile: Sendable {
     }
 
     // MARK: Reading
+
+    private var emptyCopy: Data { Data("\(Self.emptyPrefix)\(cluster)\n".utf8) }
 
     /// The cluster name is empty if a single node wrote the file.
     private static func splitHeader(from bytes: Data) -> (cluster: String, encrypted: Data) {

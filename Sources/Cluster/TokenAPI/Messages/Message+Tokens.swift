@@ -204,4 +204,19 @@ extension Message {
             zh: "请确认各节点的 cluster.name 和 cluster.secret 一致"
         )
     )
+
+    static func appHasNoToken(_ app: AppID) -> Message {
+        Message(
+            code: "app-without-token",
+            severity: .info,
+            summary: Localized(
+                en: "app \(app) has no token, because it is set to api: none",
+                zh: "应用 \(app) 设置了 api: none，没有 token"
+            ),
+            advice: Localized(
+                en: "if it needs one, run `wxkeeper app set \(app) --unset api`, or change the configuration file",
+                zh: "如果需要 token，请运行 `wxkeeper app set \(app) --unset api`，或修改配置文件"
+            )
+        )
+    }
 }

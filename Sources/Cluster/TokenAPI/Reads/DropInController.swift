@@ -130,6 +130,7 @@ struct DropInController: Sendable {
                 requester.attribution.record(app: app)
                 return Login(app: app, keyHolder: holder)
             }
+            try requester.directory.requireComplete()
             throw APIError(.unauthorized, .secretUnknown, errcode: errcode)
         }
 
@@ -149,6 +150,7 @@ struct DropInController: Sendable {
             requester.attribution.record(app: app)
             return Login(app: app, keyHolder: keyHolder)
         } catch {
+            try requester.directory.requireComplete()
             switch error {
             case .notFound: throw .weChat(40_013, .appNotFound)
             case .notAllowed: throw client.rejection(.appNotAllowed(client: client.id), errcode: errcode)
@@ -214,6 +216,7 @@ struct DropInController: Sendable {
         if let id = tokens.owner(of: Token(accessToken)), let app = directory.app(id: id.rawValue) { return app }
 
         if let app = try passes.app(authorizedBy: accessToken, for: request) { return app }
+        try directory.requireComplete()
         // 40001 makes an SDK fetch another token.
         throw .weChat(40_001, .tokenUnknown)
     }

@@ -42,6 +42,7 @@ package final class Tokens: Sendable {
         case .missing(let unavailability, let wait):
             throw Self.unavailable(id, of: app, cause: unavailability?.message, wait: wait, status: .serviceUnavailable)
         case .unknownApp:
+            try app.requireToken()
             throw APIError(.notFound, .appNotFound)
         }
     }
@@ -65,6 +66,7 @@ package final class Tokens: Sendable {
         for client: Client,
         from requester: Requester
     ) async throws(APIError) -> RefreshResult {
+        try app.requireToken()
         let trace = Crypto.randomBytes(8).hex
         switch await node.refresh(RefreshRequest(app: app.id, reason: reason, trace: trace), isForwarded: false) {
         case .token(let grant):
@@ -127,6 +129,11 @@ extension Tokens: MetricsSource {
 }
 
 extension App {
+    /// Throws 404 for an app with `api: none`, with an errcode that SDKs do not retry.
+    package func requireToken() throws(APIError) {
+        guard hasToken else { throw APIError(.notFound, .appHasNoToken(id), errcode: 48_001) }
+    }
+
     /// Looks up a ticket type by name.
     ///
     /// - Throws: 400 if it is not in `known`, and 404 if the app's `tickets` do not list it.
@@ -135,6 +142,7 @@ extension App {
         guard let type = known.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
             throw APIError(.badRequest, .unknownTicketType(known: known))
         }
+        try requireToken()
         guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotConfigured(type, app: label)) }
         return type
     }

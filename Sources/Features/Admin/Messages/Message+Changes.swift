@@ -45,8 +45,11 @@ extension Message {
     package static func definedInFile(_ item: Inventory.Item) -> Message {
         let advice =
             switch item {
-            case .app:
-                Localized(en: "edit the file and reload every node", zh: "请修改配置文件，再重新加载所有节点")
+            case .app(let id):
+                Localized(
+                    en: "run `wxkeeper app import \(id)` and try again, or edit the file and reload every node",
+                    zh: "请先运行 `wxkeeper app import \(id)` 再重试；也可以修改配置文件，再重新加载所有节点"
+                )
             case .client:
                 Localized(
                     en: "edit the file and reload every node, or revoke the client and add it under a different id",
@@ -56,8 +59,52 @@ extension Message {
         return Message(
             code: "defined-in-file",
             severity: .info,
-            summary: Localized(en: "\(item) is defined in the configuration file", zh: "\(item) 来自配置文件"),
+            summary: Localized(
+                en: "\(item) is defined in the configuration file or the environment",
+                zh: "\(item) 来自配置文件或环境变量"
+            ),
             advice: advice
+        )
+    }
+
+    static func alreadyImported(_ item: Inventory.Item) -> Message {
+        Message(
+            code: "already-imported",
+            severity: .info,
+            summary: Localized(en: "\(item) is already a run-time app", zh: "\(item) 已经可以在线修改，无需导入"),
+            advice: Localized(en: "change it with `wxkeeper app set`", zh: "请直接用 `wxkeeper app set` 修改")
+        )
+    }
+
+    static func importDiffers(_ item: Inventory.Item, on nodes: [NodeName]) -> Message {
+        let names = nodes.map(\.rawValue).joined(separator: ", ")
+        return Message(
+            code: "import-nodes-differ",
+            severity: .info,
+            summary: Localized(
+                en: "nothing was changed, because \(item) is configured differently on these nodes: \(names)",
+                zh: "节点 \(names) 上\(item) 的配置与本节点不一致，未做任何修改"
+            ),
+            advice: Localized(
+                en: "make its settings the same on every node, reload, and try again",
+                zh: "请统一各节点的配置，重新加载后再导入"
+            )
+        )
+    }
+
+    static func importNeedsMembers(_ nodes: [NodeName]) -> Message {
+        let names = nodes.map(\.rawValue).joined(separator: ", ")
+        return Message(
+            code: "import-members-absent",
+            severity: .info,
+            summary: Localized(
+                en: "nothing was changed, because these nodes are absent or did not respond: \(names)",
+                zh: "节点 \(names) 不在线或没有响应，未做任何修改"
+            ),
+            advice: Localized(
+                en: "try again when every node is up, or remove retired ones with `wxkeeper node remove`",
+                zh: "请等所有节点恢复后再导入；已下线的节点请用 `wxkeeper node remove` 移除"
+            )
         )
     }
 

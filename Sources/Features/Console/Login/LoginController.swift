@@ -18,6 +18,7 @@ struct LoginController: Sendable {
         try rejectCrossSite(request)
         let body = try await request.collectJSON(members: ["key"])
         guard let key = body["key"], let holder = context.requester.holder(ofKey: key) else {
+            try context.requester.directory.requireComplete()
             throw APIError(.unauthorized, .loginKeyUnknown)
         }
         try context.requester.accept(as: holder)

@@ -79,6 +79,8 @@ struct CredentialSelection {
         switch sortKey {
         case .state: CredentialCondition.allCases.firstIndex(of: credential.state) ?? 0
         case .appid: 0
+        // An app without a token has nothing that expires.
+        case .timeLeft where credential.isHealthy && credential.left == nil: .max
         case .timeLeft: Int(credential.secondsLeft)
         case .rotations: -credential.rotationsToday
         }

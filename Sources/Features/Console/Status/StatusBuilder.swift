@@ -25,6 +25,8 @@ struct StatusBuilder {
     private let directory: Directory
     private let keyring: Keyring
     private let rotation: RotationStatus?
+    /// Every token and ticket, and a placeholder for each app that has none, sorted by id.
+    private let rows: [CredentialStatus]
 
     init(node: any NodeAPI, language: Language) {
         self.language = language
@@ -36,6 +38,10 @@ struct StatusBuilder {
         directory = registryState.directory
         snapshot = diagnosis.snapshot
         status = snapshot.status(at: diagnosis.now)
+
+        let appsWithoutToken = directory.configuration.apps.filter { !$0.hasToken }
+        let placeholders = appsWithoutToken.map { CredentialStatus(placeholderFor: $0.id) }
+        rows = (status.credentials + placeholders).sorted { $0.id < $1.id }
     }
 
     func document(
@@ -48,7 +54,7 @@ struct StatusBuilder {
         let findings = diagnosis.problems(in: status)
         let problems = findings.prefix(Self.maxProblems).map(problem)
         let alarmed = Set(findings.flatMap(\.credentialIDs))
-        let page = selection.page(of: status.credentials, alarmed: alarmed, appName: directory.appName)
+        let page = selection.page(of: rows, alarmed: alarmed, appName: directory.appName)
 
         return StatusDocument(
             level: problems.first?.level ?? .healthy,
@@ -97,7 +103,7 @@ struct StatusBuilder {
             errcode: message.errcode,
             summary: message.text(in: language),
             advice: message.advice(in: language),
-            apps: status.credentials.filter { shownIDs.contains($0.id) }.map(credential),
+            apps: rows.filter { shownIDs.contains($0.id) }.map(credential),
             appCount: finding.credentialIDs.count
         )
     }
@@ -129,7 +135,7 @@ struct StatusBuilder {
     private func counters(readCount: Int, measurements: NodeMetrics) -> StatusDocument.Counters {
         let tokens = status.credentials.lazy.filter { !$0.tokenType.isTicket }
         return StatusDocument.Counters(
-            apps: status.health.appCount,
+            apps: rows.count { !$0.tokenType.isTicket },
             unhealthyApps: status.health.unhealthyAppCount,
             secondsLeft: tokens.map(\.secondsLeft).min(),
             reads: readCount,
@@ -142,12 +148,13 @@ struct StatusBuilder {
         let lastFailure = credential.lastFailure.map {
             StatusDocument.Cause(errcode: $0.errcode, summary: $0.message.text(in: language))
         }
+        let app = directory.app(id: credential.id.app.rawValue)
         return StatusDocument.Credential(
             appid: credential.id.description,
             name: directory.appName(of: credential.id),
-            kind: directory.app(id: credential.id.app.rawValue)?.kind.rawValue,
+            kind: app?.kind.rawValue,
             source: registryState.registry.source(of: .app(credential.id.app)),
-            tokenType: credential.tokenType.name,
+            tokenType: app?.hasToken == false ? App.API.withoutToken.rawValue : credential.tokenType.name,
             isHealthy: credential.isHealthy,
             state: credential.state,
             version: credential.version,

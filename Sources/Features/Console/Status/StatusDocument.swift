@@ -109,7 +109,7 @@ package struct StatusDocument: Codable, Sendable {
         package var kind: String?
         /// Where the app is defined.
         package var source: Registry.Source?
-        /// See `TokenType.name`.
+        /// `TokenType.name`, or `none` for an app without a token.
         package var tokenType: String
         package var isHealthy: Bool
         package var state: CredentialCondition

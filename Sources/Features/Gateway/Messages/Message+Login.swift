@@ -91,4 +91,19 @@ extension Message {
             )
         )
     }
+
+    package static func loginWithoutSecret(app: String) -> Message {
+        Message(
+            code: "login.no-secret",
+            severity: .info,
+            summary: Localized(
+                en: "app \(app) has no AppSecret, which logins need",
+                zh: "应用 \(app) 没有配置 AppSecret，无法登录"
+            ),
+            advice: Localized(
+                en: "run `wxkeeper app set-secret \(app)`, or set its secret in the configuration file",
+                zh: "请运行 `wxkeeper app set-secret \(app)`，或在配置文件里填写它的 secret"
+            )
+        )
+    }
 }

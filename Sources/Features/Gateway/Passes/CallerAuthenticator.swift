@@ -38,6 +38,7 @@ package struct CallerAuthenticator: Sendable {
             requester.attribution.record(app: app)
             return Caller(client: holder.client, passApp: app)
         }
+        try directory.requireComplete()
 
         // A program that had a real token cached recovers when it gets 40001. But a program that fetches its tokens
         // from WeChat would keep fetching new ones and exhaust the account's quota, so limit how often we send that
@@ -133,6 +134,7 @@ extension Directory {
         do {
             return try app(id: id, for: client)
         } catch {
+            try requireComplete()
             switch error {
             case .ambiguous: throw client.rejection(.appAmbiguous(client: client.id))
             case .notFound: throw client.rejection(.appNotFound)

@@ -55,6 +55,7 @@ package final class PassIssuer: Sendable {
         let directory = requester.directory
         guard let pass = Pass(unverified: text), let client = directory.client(id: pass.client), client.can(.call)
         else {
+            try directory.requireComplete()
             throw APIError(.unauthorized, .badPass, errcode: 42_001)
         }
         let app = directory.app(id: pass.app)

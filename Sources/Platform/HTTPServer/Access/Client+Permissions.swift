@@ -10,30 +10,39 @@ extension Directory.KeyHolder {
     /// All such callers share one synthetic client. Returns nil if `text` is not the AppSecret or `drop-in` does not
     /// allow this.
     package init?(appSecret text: String, of app: App) {
-        guard app.acceptsSecretAsKey, Crypto.isEqual(app.secret.reveal().utf8, text.utf8) else { return nil }
-        let client = Client(holdingSecretOf: app)
+        guard app.acceptsSecretAsKey, let secret = app.secret else { return nil }
+        guard Crypto.isEqual(secret.reveal().utf8, text.utf8) else { return nil }
+        let client = Client(holding: secret, of: app)
         self.init(client: client, key: client.keys[0])
     }
 }
 
 extension Directory {
+    /// Call this before rejecting a key, a pass or an appid as unknown.
+    ///
+    /// - Throws: 503 if another node may know it, so that the caller retries instead of giving up.
+    package func requireComplete() throws(APIError) {
+        guard mayBeIncomplete else { return }
+        throw APIError(.serviceUnavailable, .directoryIncomplete, retryAfter: .seconds(1))
+    }
+
     /// Returns the client with this id, including the synthetic client for callers that send an AppSecret.
     func clientOrAppSecretHolder(id: String) -> Client? {
         if let client = client(id: id) { return client }
         guard id.hasPrefix(Client.appSecretPrefix) else { return nil }
 
         let appID = String(id.dropFirst(Client.appSecretPrefix.count))
-        guard let app = app(id: appID), app.acceptsSecretAsKey else { return nil }
-        return Client(holdingSecretOf: app)
+        guard let app = app(id: appID), app.acceptsSecretAsKey, let secret = app.secret else { return nil }
+        return Client(holding: secret, of: app)
     }
 }
 
 extension Client {
     fileprivate static let appSecretPrefix = "appsecret:"
 
-    fileprivate init(holdingSecretOf app: App) {
+    fileprivate init(holding secret: Secret, of app: App) {
         let permissions: Set<Client.Permission> = [.read, .refresh, .login]
-        self.init(id: Self.appSecretPrefix + app.id.rawValue, key: app.secret, apps: [app.id], permissions: permissions)
+        self.init(id: Self.appSecretPrefix + app.id.rawValue, key: secret, apps: [app.id], permissions: permissions)
     }
 
     /// Throws 403 unless the client has the permission.

@@ -58,6 +58,7 @@ struct Gatekeeper: Sendable {
     func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool) throws(APIError) -> Client {
         guard let header else { throw .keyMissing }
         guard let authorization = Authorization(header), let holder = requester.holder(of: authorization) else {
+            try requester.directory.requireComplete()
             throw APIError(.unauthorized, .keyUnknown)
         }
         try requester.accept(as: holder)
@@ -102,6 +103,7 @@ extension Requester {
             attribution.record(app: app)
             return app
         } catch {
+            try directory.requireComplete()
             // Do not echo the name, in case the caller passed a secret by mistake.
             switch error {
             case .ambiguous: throw APIError(.badRequest, .appidRequired)

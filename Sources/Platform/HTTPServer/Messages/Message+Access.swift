@@ -108,13 +108,23 @@ extension Message {
         )
     }
 
+    package static let directoryIncomplete = Message(
+        code: "directory-incomplete",
+        severity: .warning,
+        summary: Localized(
+            en: "this node has not loaded the run-time apps and clients from Redis yet",
+            zh: "本节点还没有从 Redis 加载在线添加的应用和客户端"
+        ),
+        advice: Localized(en: "retry, or use another node", zh: "请稍后重试，或改用其他节点")
+    )
+
     package static let appNotFound = Message(
         code: "app-not-configured",
         severity: .info,
         summary: Localized(en: "no such app is configured", zh: "没有配置该应用"),
         advice: Localized(
-            en: "check the appid or corpid, or add the app under apps",
-            zh: "请检查 appid 或 corpid，或在 apps 中添加该应用"
+            en: "check the appid or corpid, or add the app with `wxkeeper app add`",
+            zh: "请检查 appid 或 corpid，或用 `wxkeeper app add` 添加该应用"
         )
     )
 

@@ -63,6 +63,7 @@ extension JSONValue {
 
         let section = section(named: id, in: "id")
         _ = Client(section) { directory.app(id: $0.rawValue) != nil || listedBefore.contains($0) }
+        section.reader.errors += section.reader.unknownApps
 
         // An id is displayed everywhere, so it must not be a key. It is also used as a path segment, and browsers strip
         // `.` and `..` from paths.

@@ -85,6 +85,9 @@ package enum JSONValue: Equatable, Sendable, CustomReflectable {
         return .mapping(nested.filter { $0.value != .mapping([:]) })
     }
 
+    /// A mapping in the notation of the configuration file, including any secrets that it holds.
+    package var yamlText: String { yaml.lines.joined(separator: "\n") }
+
     /// The same tree in the form that the file reader expects.
     var yaml: YAML {
         switch self {

@@ -33,6 +33,8 @@ package final class Directory: Sendable {
     private static let maxKeyBytes = 2048
 
     package let configuration: Configuration
+    /// Whether the cluster may have apps and clients that this node has never seen.
+    package let mayBeIncomplete: Bool
     /// Every app's subscribers, in configuration order.
     package let subscribers: [Subscriber]
     private let holdersByDigest: [[UInt8]: KeyHolder]
@@ -41,7 +43,7 @@ package final class Directory: Sendable {
     private let appIndicesByCorporation: [String: [Int]]
     private let networksByPermission: [Client.Permission: Set<Network>]
 
-    package init(_ configuration: Configuration) {
+    package init(_ configuration: Configuration, mayBeIncomplete: Bool = false) {
         var holdersByDigest: [[UInt8]: KeyHolder] = [:]
         var clientsByID: [String: Client] = [:]
         var networksByPermission: [Client.Permission: Set<Network>] = [:]
@@ -69,6 +71,7 @@ package final class Directory: Sendable {
         }
 
         self.configuration = configuration
+        self.mayBeIncomplete = mayBeIncomplete
         subscribers = configuration.apps.flatMap(\.subscribers)
         self.holdersByDigest = holdersByDigest
         self.clientsByID = clientsByID

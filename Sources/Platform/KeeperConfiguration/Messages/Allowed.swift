@@ -289,7 +289,15 @@ extension Allowed {
 
     package static let appidsOrAll = Allowed(en: "a list of appids, or all", zh: "appid 列表或 all")
 
-    package static let listedAppid = Allowed(en: "an appid that is listed under apps", zh: "apps 里已有的 appid")
+    package static let listedAppid = Allowed(
+        en: "an appid that is listed under apps or by `wxkeeper app list`",
+        zh: "apps 里已有的或在线添加的 appid"
+    )
+
+    package static let appWithToken = Allowed.advice(
+        en: "Remove it, because an app with api: none has no token",
+        zh: "api: none 的应用没有 token，请去掉该项"
+    )
 
     package static let configuredAppid = Allowed(en: "an appid listed by `wxkeeper app list`", zh: "已添加的 appid")
 

@@ -17,6 +17,11 @@ extension ConfigNode {
         }
     }
 
+    /// Describes this value as invalid, without recording it.
+    func mismatch(allowed: Allowed) -> Problem {
+        Problem(.mismatch(found: foundValue, allowed: allowed), source: source, line: line, keyPath: keyPath)
+    }
+
     /// Records an error at this key path.
     func reject(_ explanation: ProblemText) {
         reader.errors.append(Problem(explanation, source: source, line: line, keyPath: keyPath))

@@ -1,4 +1,5 @@
 import Basics
+import KeeperCore
 
 /// The state of one pass over a configuration: its input, the keys that were read, and the problems found so far.
 final class Reader {
@@ -27,6 +28,12 @@ final class Reader {
     var isFromAPI = false
     /// Whether a subscriber may have a URL.
     var allowsSubscriber: (Subscriber.ID, HTTPURL) -> Bool = { _, _ in true }
+
+    var storedApps = StoredApps()
+    /// The imported apps that still have an entry.
+    var ignoredApps: [AppID] = []
+    /// The places where clients list an app that is not known.
+    var unknownApps: [Problem] = []
 
     var errors: [Problem] = []
     var warnings: [Problem] = []
@@ -84,6 +91,17 @@ final class Reader {
             )
             throw makeError()
         }
+    }
+
+    /// Runs `read`, and discards its problems and the unique values that it claimed.
+    ///
+    /// The keys and variables that it read stay known.
+    func ignoring(_ read: () -> Void) {
+        let before = (errors: errors, warnings: warnings, uniqueValues: uniqueValues)
+        read()
+        errors = before.errors
+        warnings = before.warnings
+        uniqueValues = before.uniqueValues
     }
 
     /// Throws if any value was rejected.

@@ -6,31 +6,44 @@ extension App {
     private static let maxNameLength = 64
     private static let appidPunctuation = "_-"
 
-    /// The values of `api`.
-    private enum API: String, CaseIterable {
-        case stable, classic
-    }
-
     /// Reads `apps`.
     ///
     /// The environment variables apply to one app: the one that `WXKEEPER_APPID` names, or the only app if that is not
-    /// set. If the file has no such app, the variables add it.
+    /// set. If the file has no such app, the variables add it. Imported apps are left out.
     static func all(in list: ConfigNode, hasRedis: Bool) -> [App] {
+        let reader = list.reader
         var sections = list.list(maxCount: maxCount)
         var overriddenIndex = index(overriddenBy: list.variable("WXKEEPER_APPID"), in: sections)
 
         let variables = ["WXKEEPER_APPID", "WXKEEPER_APPSECRET", "WXKEEPER_API"].map(list.variable)
         // If there is no other source of apps, add one anyway, so that the errors name the missing variables.
-        let hasOtherSource = list.reader.file != nil || list.variable("WXKEEPER_ADMIN_KEY").hasValue
+        let hasAdminKey = list.variable("WXKEEPER_ADMIN_KEY").hasValue
+        let hasOtherSource = reader.file != nil || hasAdminKey || !reader.storedApps.isEmpty
         let usesVariables = variables.contains(where: \.hasValue) || !hasOtherSource
         if usesVariables && overriddenIndex == nil {
             overriddenIndex = sections.count
             sections.append(list.item(at: sections.count, nil))
         }
 
-        return sections.enumerated().map { index, section in
-            App(section, takesVariables: index == overriddenIndex, hasRedis: hasRedis)
+        return sections.enumerated().compactMap { index, section in
+            let takesVariables = index == overriddenIndex
+            let read = { App(section, takesVariables: takesVariables, hasRedis: hasRedis) }
+            let id = id(in: appid(in: section, takesVariables: takesVariables))
+            guard reader.storedApps.imported.contains(id) else { return read() }
+
+            // The entry has no effect, so an error in it, such as a deleted secret file, must not stop the node.
+            reader.ignoring { _ = read() }
+            reader.ignoredApps.append(id)
+            return nil
         }
+    }
+
+    private static func appid(in section: ConfigNode, takesVariables: Bool) -> ConfigNode {
+        section.key("appid", or: takesVariables ? "WXKEEPER_APPID" : nil).required
+    }
+
+    private static func id(in appid: ConfigNode) -> AppID {
+        AppID(appid.name(punctuation: appidPunctuation) ?? "")
     }
 
     private static func index(overriddenBy appid: ConfigNode, in sections: [ConfigNode]) -> Int? {
@@ -41,14 +54,13 @@ extension App {
     }
 
     init(_ section: ConfigNode, takesVariables: Bool, hasRedis: Bool) {
-        let appid = section.key("appid", or: takesVariables ? "WXKEEPER_APPID" : nil).required
-        let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil).required
+        let appid = Self.appid(in: section, takesVariables: takesVariables)
+        let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil)
         let api = section.key("api", or: takesVariables ? "WXKEEPER_API" : nil)
+        let chosenAPI = api.choice(of: API.allCases)
 
-        self.init(
-            id: AppID(appid.name(punctuation: Self.appidPunctuation) ?? ""),
-            secret: secret.secret() ?? Secret("")
-        )
+        self.init(id: Self.id(in: appid), secret: secret.required(if: chosenAPI != .withoutToken).secret())
+        hasToken = chosenAPI != .withoutToken
         appid.requireUnique(id.rawValue, among: .apps)
         name = Self.displayName(section.key("name")) ?? name
 
@@ -57,9 +69,11 @@ extension App {
         if isWeCom {
             tokenType = .wecom
             corporation = section.key("corpid").required.name(punctuation: Self.appidPunctuation)
-            api.forbid(requiring: "kind: official-account | mini-program")
+            if hasToken {
+                api.forbid(requiring: "kind: official-account | mini-program")
+            }
         } else {
-            tokenType = api.choice(of: API.allCases) == .classic ? .classic : .stable
+            tokenType = chosenAPI == .classic ? .classic : .stable
             section.key("corpid").forbid(requiring: "kind: wecom")
             if id.rawValue.looksLikeCorpID {
                 appid.warn(.appidLooksLikeCorpID)
@@ -73,15 +87,28 @@ extension App {
         acceptsSecretAsKey = section.key("drop-in").word(of: ["appsecret"]) != nil
         mirrors = MirrorKey.all(in: section.key("publish"), of: id, isWeCom: isWeCom, hasRedis: hasRedis)
         callback = CallbackSettings(section.key("callback"), of: self)
+
+        if !hasToken {
+            Self.forbidTokenSettings(in: section)
+            if !secret.hasValue {
+                section.key("drop-in").forbid(requiring: "secret")
+            }
+        }
     }
 
-    static func displayName(_ value: ConfigNode) -> String? {
+    private static func forbidTokenSettings(in section: ConfigNode) {
+        for list in ["tickets", "js-domains", "publish"].map({ section.key($0) }) where !list.list().isEmpty {
+            list.reject(found: .keyWithoutEffect, allowed: .appWithToken)
+        }
+    }
+
+    private static func displayName(_ value: ConfigNode) -> String? {
         value.text(.displayName(maxLength: maxNameLength), where: isDisplayName)
     }
 
     /// Names appear in logs and chat messages, where an invisible character or a line break could be used to forge
     /// text.
-    private static func isDisplayName(_ text: String) -> Bool {
+    static func isDisplayName(_ text: String) -> Bool {
         let unprintable: [Unicode.GeneralCategory] = [.control, .format, .lineSeparator, .paragraphSeparator]
         let isPrintable = text.unicodeScalars.allSatisfy { !unprintable.contains($0.properties.generalCategory) }
         return isPrintable && (1...maxNameLength).contains(text.unicodeScalars.count)

@@ -93,7 +93,11 @@ extension Client {
         let allowed: Allowed = value.reader.isFromAPI ? .configuredAppid : .listedAppid
         let appids = value.list(maxCount: App.maxCount).compactMap { item in
             // Swift considers some non-ASCII characters equal to ASCII ones, such as the Kelvin sign and K.
-            item.text(allowed) { $0.isName() && isKnown(AppID($0)) }
+            let appid = item.text(allowed) { $0.isName() }
+            if let appid, !isKnown(AppID(appid)) {
+                item.reader.unknownApps.append(item.mismatch(allowed: allowed))
+            }
+            return appid
         }
         return Set(appids.map { AppID($0) })
     }

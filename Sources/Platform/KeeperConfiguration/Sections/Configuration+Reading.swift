@@ -13,9 +13,14 @@ extension Configuration {
     /// - Parameters:
     ///   - file: The path of the YAML file, if there is one.
     ///   - environment: The environment variables.
+    ///   - storedApps: Finds the apps that were added or imported at run time.
     /// - Throws: An error that lists every problem found.
-    package init(file: String?, environment: [String: String]) throws(ConfigurationError) {
-        try self.init(Reader(file: file, environment: environment))
+    package init(
+        file: String?,
+        environment: [String: String],
+        storedApps: StoredApps.Lookup? = nil
+    ) throws(ConfigurationError) {
+        try self.init(Reader(file: file, environment: environment), storedApps: storedApps)
     }
 
     /// Reads YAML text, resolving relative paths against `directory`.
@@ -24,16 +29,24 @@ extension Configuration {
         try self.init(Reader(Array(yaml.utf8), file: "wxkeeper.yaml", directory: directory, environment: environment))
     }
 
-    init(_ reader: Reader) throws(ConfigurationError) {
+    init(_ reader: Reader, storedApps: StoredApps.Lookup? = nil) throws(ConfigurationError) {
         let root = try reader.parse()
         cluster = ClusterSettings(root.key("cluster"))
         node = NodeSettings(root.key("node"), cluster: cluster)
         wechat = WeChatSettings(root.key("wechat"))
         schedule = Schedule(lease: root.key("cluster").key("lease"), wechat: root.key("wechat"))
+
+        reader.storedApps = storedApps?(cluster, node.state) ?? StoredApps()
         apps = App.all(in: root.key("apps"), hasRedis: cluster != nil)
-        clients = Client.all(in: root.key("clients"), knownApps: Set(apps.map(\.id)))
-        let hasAdmin = clients.contains { $0.can(.admin) }
-        if apps.isEmpty, !root.key("apps").hasValue, !hasAdmin {
+        ignoredApps = reader.ignoredApps
+        let knownApps = reader.storedApps.known.union(apps.map(\.id))
+        clients = Client.all(in: root.key("clients"), knownApps: knownApps)
+        if reader.storedApps.toleratesUnknownApps(hasAdmin: hasAdmin) {
+            reader.warnings += reader.unknownApps
+        } else {
+            reader.errors += reader.unknownApps
+        }
+        if apps.isEmpty, reader.storedApps.isEmpty, !root.key("apps").hasValue, !hasAdmin {
             root.key("apps").reject(allowed: .listOfApps)
         }
         alarms = AlarmSettings(root.key("alarms"))

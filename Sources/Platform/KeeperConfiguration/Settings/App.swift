@@ -12,6 +12,12 @@ package struct App: Equatable, Sendable {
         case wecom
     }
 
+    /// The values of the `api` setting.
+    package enum API: String, Sendable, CaseIterable {
+        case stable, classic
+        case withoutToken = "none"
+    }
+
     /// The appid or, for WeCom, a name that the operator chose.
     package var id: AppID
     /// The display name, which defaults to the appid.
@@ -20,7 +26,10 @@ package struct App: Equatable, Sendable {
     ///
     /// `tokenType` determines the behaviour.
     package var kind: Kind
-    package var secret: Secret
+    /// Nil only if the app has no token and is not used for logins.
+    package var secret: Secret?
+    /// False for `api: none`, where the app is used only for logins or callbacks.
+    package var hasToken = true
     /// The endpoint that the app's token comes from.
     ///
     /// This is never `ticket`.
@@ -47,7 +56,7 @@ package struct App: Equatable, Sendable {
     package init(
         id: AppID,
         name: String? = nil,
-        secret: Secret,
+        secret: Secret?,
         tokenType: TokenType = .stable,
         corporation: String? = nil,
         tickets: [TicketType] = []
@@ -64,8 +73,9 @@ package struct App: Equatable, Sendable {
     /// `name (appid)`, or the appid alone.
     package var label: String { name == id.rawValue ? name : "\(name) (\(id))" }
 
-    /// The subset of the app's settings that the core needs.
-    package var spec: AppSpec {
+    /// The subset of the app's settings that the core needs, or nil if the app has no token.
+    package var spec: AppSpec? {
+        guard hasToken, let secret else { return nil }
         var spec = AppSpec(id: id, secret: secret, tokenType: tokenType, tickets: tickets)
         spec.corporation = corporation
         spec.baseURL = baseURL
@@ -83,7 +93,7 @@ extension App {
         settings["appid"] = .text(id.rawValue)
         settings["name"] = customName.map(JSONValue.text)
         settings["kind"] = .text(kind.rawValue)
-        settings["api"] = kind == .wecom ? nil : .text(tokenType.name)
+        settings["api"] = api.map { .text($0.rawValue) }
         settings["corpid"] = corporation.map(JSONValue.text)
         settings["base-url"] = baseURL.map(JSONValue.text)
         settings["tickets"] = .list(tickets.map { .text($0.rawValue) })
@@ -92,8 +102,20 @@ extension App {
         settings["publish"] = MirrorKey.settings(of: self)
         settings["callback"] = callback?.settings(withSecrets: withSecrets)
         if withSecrets {
-            settings["secret"] = .text(secret.reveal())
+            settings["secret"] = secret.map { .text($0.reveal()) }
         }
         return .mapping(settings)
+    }
+
+    /// The settings that define the same app in the registry, including its secrets.
+    package var importedSettings: JSONValue {
+        var settings = settings(withSecrets: true)
+        Subscriber.removeInheritedSecrets(in: &settings)
+        return settings
+    }
+
+    /// Nil for a WeCom app with a token, which has no choice of endpoint.
+    private var api: API? {
+        hasToken ? API(rawValue: tokenType.name) : .withoutToken
     }
 }

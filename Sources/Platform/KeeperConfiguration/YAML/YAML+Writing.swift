@@ -23,7 +23,8 @@ extension YAML {
         }
     }
 
-    private var lines: [String] {
+    /// This value serialized as YAML.
+    var lines: [String] {
         switch content {
         case .null:
             return ["null"]

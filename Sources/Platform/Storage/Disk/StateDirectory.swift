@@ -1,3 +1,4 @@
+import FoundationEssentials
 package import KeeperCore
 
 /// The `node.state` directory.
@@ -24,5 +25,15 @@ package enum StateDirectory {
     package static func lock(_ path: String) throws(StoreError) -> OpenFile {
         OpenFile.createDirectory(path)
         return try OpenFile.lock(lockName, in: path)
+    }
+
+    /// Throws if the lock file exists and this user cannot open it.
+    ///
+    /// It does not take the lock, because that could make a starting node fail.
+    package static func checkLockFile(in directory: String) throws(StoreError) {
+        let path = "\(directory)/\(lockName)"
+        let files = FileManager.default
+        guard files.fileExists(atPath: path) else { return }
+        guard files.isReadableFile(atPath: path), files.isWritableFile(atPath: path) else { throw .file(path) }
     }
 }

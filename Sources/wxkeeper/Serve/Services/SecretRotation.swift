@@ -23,7 +23,7 @@ struct SecretRotation: Service {
             latestPassExpiry: { passes.latestExpiry },
             reencrypt: { sweep throws(StoreError) in
                 let configuration = node.directory.value.configuration
-                try await redis.reencrypt(configuration.apps.map(\.spec), in: sweep)
+                try await redis.reencrypt(configuration.apps.compactMap(\.spec), in: sweep)
                 try await stores.registryLog?.reencrypt(in: sweep)
                 try await broker.reencrypt(in: sweep)
                 try await traffic.reencrypt(for: configuration.clients, in: sweep)

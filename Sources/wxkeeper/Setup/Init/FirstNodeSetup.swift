@@ -10,10 +10,6 @@ struct FirstNodeSetup {
 
     /// Prompts the user and returns the file contents, keyed by file name.
     func makeFiles() throws -> [String: String] {
-        let appid = try interview.askAppID()
-        let kind = try interview.askKind(of: appid)
-        let appSecret = try interview.askAppSecret()
-        let appName = try interview.askAppName()
         let redisURL = try interview.askRedisURL()
         let listen = try interview.askAddress()
         let nodeName = try interview.askNodeName()
@@ -21,7 +17,6 @@ struct FirstNodeSetup {
         let appKey = Secret.random()
         let adminKey = Secret.random()
         var files = [
-            "appsecret": appSecret,
             NodeDirectory.appKeyName: appKey.reveal(),
             NodeDirectory.adminKeyName: adminKey.reveal(),
         ]
@@ -32,7 +27,7 @@ struct FirstNodeSetup {
             sections.append(clusterSection(redisURL: redisURL))
         }
         sections.append(["node:", "  id: \(nodeName)", "  listen: \"\(listen)\"", "  state: \(target.stateDirectory)"])
-        sections.append(appsSection(appid: appid, kind: kind, name: appName))
+        sections.append(["# Apps are stored in node.state. Manage them with `wxkeeper app` or in the console."])
         sections.append(clientsSection(appKey: appKey, adminKey: adminKey))
 
         let paragraphs = sections.map { $0.joined(separator: "\n") }
@@ -47,18 +42,6 @@ struct FirstNodeSetup {
             "  redis: \(JSON.quoted(redisURL))",
             "  secret: { file: cluster-secret }",
         ]
-    }
-
-    private func appsSection(appid: String, kind: App.Kind, name: String?) -> [String] {
-        var lines = ["apps:", "  - appid: \(appid)", "    kind: \(kind.rawValue)"]
-        if kind == .wecom {
-            lines.append("    corpid: \(appid)")
-        }
-        if let name {
-            lines.append("    name: \(JSON.quoted(name))")
-        }
-        lines.append("    secret: { file: appsecret }")
-        return lines
     }
 
     private func clientsSection(appKey: Secret, adminKey: Secret) -> [String] {

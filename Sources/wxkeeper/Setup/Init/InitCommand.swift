@@ -53,6 +53,7 @@ struct InitCommand: AsyncParsableCommand {
 
         let interview = Interview(options: options)
         let cluster = options.cluster ?? InitOptions.defaultCluster
+        let app = join == nil ? try interview.askApp() : nil
         let files =
             if let join {
                 try JoiningNodeSetup(source: NodeDirectory(path: join), target: target, interview: interview)
@@ -64,6 +65,10 @@ struct InitCommand: AsyncParsableCommand {
         do {
             try target.write(files, hiddenFromService: join == nil ? NodeDirectory.clientKeyNames : [])
             let configuration = try await check(target)
+            if let app {
+                try await app.save(for: configuration)
+                try target.chownStateToServiceUser(configuration.node.state)
+            }
             try Terminal.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
         } catch {
             // Clean up, so that leftover files don't make the next attempt fail.
@@ -74,7 +79,7 @@ struct InitCommand: AsyncParsableCommand {
 
     /// Loads the new configuration and checks that the cluster name is not already taken.
     private func check(_ target: NodeDirectory) async throws -> Configuration {
-        let configuration = try Configuration(file: target.configurationFile, environment: ProcessEnvironment.variables)
+        let configuration = try Configuration.load(file: target.configurationFile, for: .start)
         for warning in configuration.warnings {
             Terminal.warn(warning.text(in: .user))
         }
@@ -125,6 +130,7 @@ struct InitCommand: AsyncParsableCommand {
                 "\(program) status --url \(url) --key-file \(quotedDirectory)/\(NodeDirectory.adminKeyName)"
             paragraphs.append(InitPhrase.keyUsageHint.translated)
             paragraphs.append(indented(readToken, showStatus))
+            paragraphs.append(InitPhrase.appStored(in: configuration.node.state).translated)
 
             if configuration.cluster != nil {
                 paragraphs.append(InitPhrase.howToAddNode.translated)

@@ -21,6 +21,9 @@ struct InitOptions: ParsableArguments {
     )
     var kind: String?
 
+    @Option(help: AppOptions.apiHelp)
+    var api: String?
+
     @Option(help: ArgumentHelp(en: "The app's display name.", zh: "该应用的名称。"))
     var name: String?
 
@@ -51,6 +54,6 @@ struct InitOptions: ParsableArguments {
 
     /// Whether the user passed any options that apply only to the first node.
     var hasFirstNodeOptions: Bool {
-        [appid, kind, name, secretFile, redis, cluster].contains { $0 != nil }
+        [appid, kind, api, name, secretFile, redis, cluster].contains { $0 != nil }
     }
 }

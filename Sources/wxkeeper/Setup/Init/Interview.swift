@@ -1,6 +1,7 @@
 import Basics
 import FoundationEssentials
 import KeeperConfiguration
+import KeeperCore
 
 /// The interactive prompts for `wxkeeper init`.
 ///
@@ -8,7 +9,20 @@ import KeeperConfiguration
 struct Interview {
     let options: InitOptions
 
-    func askAppID() throws -> String {
+    func askApp() throws -> FirstApp {
+        let appid = try askAppID()
+        let kind = try askKind(of: appid)
+        let values = [
+            "kind": kind.rawValue,
+            "corpid": kind == .wecom ? appid : nil,
+            "api": options.api,
+            "secret": try askAppSecret(),
+            "name": try askAppName(),
+        ]
+        return FirstApp(id: AppID(appid), settings: .mapping(values.compactMapValues { $0.map(JSONValue.text) }))
+    }
+
+    private func askAppID() throws -> String {
         let prompt = Prompt(message: InitPhrase.appidPrompt, rule: InitPhrase.appidRule, option: "--appid")
         return try prompt.answer(given: options.appid) { $0.isName(punctuation: "_-") }
     }
@@ -16,7 +30,7 @@ struct Interview {
     /// Asks for the app's kind, unless a `ww` prefix identifies it as WeCom.
     ///
     /// Other ids are ambiguous, because older corpids look like ordinary appids.
-    func askKind(of appid: String) throws -> App.Kind {
+    private func askKind(of appid: String) throws -> App.Kind {
         if appid.looksLikeCorpID {
             if let given = options.kind, App.Kind(rawValue: given) != .wecom {
                 throw CommandError(.usage, InitPhrase.corpIDNeedsWeCom)
@@ -33,11 +47,14 @@ struct Interview {
         return try prompt.answer(given: options.kind, parse: App.Kind.init)
     }
 
-    func askAppSecret() throws -> String {
-        try Prompt.appSecret(from: options.secretFile)
+    private func askAppSecret() throws -> String? {
+        if options.api == App.API.withoutToken.rawValue, options.secretFile == nil {
+            return try Prompt.optionalAppSecret()
+        }
+        return try Prompt.appSecret(from: options.secretFile)
     }
 
-    func askAppName() throws -> String? {
+    private func askAppName() throws -> String? {
         let prompt = Prompt(
             message: InitPhrase.appNamePrompt,
             rule: InitPhrase.appNameRule,
@@ -45,7 +62,7 @@ struct Interview {
             defaultAnswer: ""
         )
         let name = try prompt.answer(given: options.name) { name in
-            name.isEmpty || ValueRules.allowsAppName(name, environment: ProcessEnvironment.variables)
+            name.isEmpty || ValueRules.allowsAppName(name)
         }
         return name.isEmpty ? nil : name
     }

@@ -5,6 +5,8 @@ import Glibc
 struct NodeDirectory {
     /// The user and group created by the Debian package.
     static let serviceUser = "wxkeeper"
+    /// The unit's `StateDirectory=`.
+    static let serviceState = "/var/lib/wxkeeper"
     static let configurationName = "wxkeeper.yaml"
     static let appKeyName = "app.key"
     static let adminKeyName = "admin.key"
@@ -23,14 +25,17 @@ struct NodeDirectory {
     var configurationFile: String { "\(path)/\(Self.configurationName)" }
 
     /// Whether we are running as root and this directory was created by the Debian package.
-    var isForService: Bool {
+    var isForService: Bool { getuid() == 0 && isPackaged }
+
+    /// Whether this directory was created by the Debian package.
+    var isPackaged: Bool {
         let attributes = try? FileManager.default.attributesOfItem(atPath: path)
         let group = attributes?[.groupOwnerAccountName] as? String
-        return getuid() == 0 && group == Self.serviceUser
+        return group == Self.serviceUser
     }
 
     /// The value for `node.state`.
-    var stateDirectory: String { isForService ? "/var/lib/wxkeeper" : "state" }
+    var stateDirectory: String { isForService ? Self.serviceState : "state" }
 
     /// Returns the path of `file` relative to this directory, or nil if the file is outside it.
     func relativePath(of file: String) -> String? {
@@ -58,6 +63,20 @@ struct NodeDirectory {
             if isForService, !hiddenFromService.contains(name) {
                 try chownToServiceUser(name)
             }
+        }
+    }
+
+    /// Makes the service user the owner of the state directory and its files, if this directory `isForService`.
+    func chownStateToServiceUser(_ state: String) throws {
+        // SAFETY: The calls only read the strings, and we copy the ids out of the static buffer immediately.
+        guard isForService, let user = unsafe getpwnam(Self.serviceUser) else { return }
+        let userID = unsafe user.pointee.pw_uid
+        let groupID = unsafe user.pointee.pw_gid
+
+        for name in try ["."] + FileManager.default.contentsOfDirectory(atPath: state) {
+            // The service can write to this directory, so root must not follow links in it.
+            let file = "\(state)/\(name)"
+            guard unsafe lchown(file, userID, groupID) == 0 else { throw CommandError.cannotWrite(file) }
         }
     }
 

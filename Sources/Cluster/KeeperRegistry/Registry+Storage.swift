@@ -1,0 +1,63 @@
+import Basics
+import FoundationEssentials
+package import KeeperConfiguration
+package import KeeperCore
+package import KeeperStore
+
+/// Access to the stored entries without a running `Registrar`.
+extension Registry {
+    /// Creates the registry that a node starts with, before it contacts the store.
+    package init(file: Configuration, copy: RegistryFile.Contents) {
+        self.init(file: file)
+        hasSynchronized = file.cluster == nil || !copy.isMissing
+        for entry in copy.records.compactMap(RegistryEntry.init(json:)) {
+            merge(entry)
+        }
+    }
+
+    /// Merges the cluster's entries, without writing anything back.
+    package mutating func merge(_ log: RegistryLog) async throws(StoreError) {
+        var follower = LogFollower(log)
+        var changed: Set<RegistryEntry.Name> = []
+        try await follower.pull(into: &self, changed: &changed)
+        hasSynchronized = true
+    }
+}
+
+extension RegistryFile {
+    /// Writes the copy of a new installation that has one app.
+    ///
+    /// The caller must have validated the settings.
+    package func create(withApp id: AppID, settings: JSONValue, by author: String) async throws(StoreError) {
+        let now = Date.now
+        let version = RegistryEntry.Version(counter: now.unixMilliseconds, id: .random(in: 0 ... .max))
+        let header = RegistryEntry.Header(
+            name: .item(.app(id)),
+            version: version,
+            author: author,
+            changedAt: now.unixSeconds
+        )
+        try await write([RegistryEntry(.init(header: header, settings: settings)).json])
+    }
+}
+
+extension StoredApps {
+    /// The fields of `RegistryEntry.Stored` that are cheap to decode.
+    private struct Outline: Decodable {
+        let header: RegistryEntry.Header
+        let isImported: Bool?
+    }
+
+    /// Lists the apps in a node's local copy.
+    package init(in copy: RegistryFile.Contents) {
+        self.init()
+        for record in copy.records {
+            guard let entry = try? JSON.decode(Outline.self, from: record) else { continue }
+            guard case .item(.app(let id)) = entry.header.name else { continue }
+            known.insert(id)
+            if entry.isImported == true {
+                imported.insert(id)
+            }
+        }
+    }
+}

@@ -1,0 +1,152 @@
+import Alarms
+import Basics
+import CurlClient
+import Glibc
+import KeeperConfiguration
+import KeeperCore
+import KeeperRegistry
+import KeeperStore
+import Localization
+import Logging
+import Storage
+
+/// Rehearses the steps that `serve` takes after it has read the configuration.
+///
+/// It writes nothing, so it is safe while the node is running.
+struct StartCheck {
+    private static let nodeTimeout = Duration.seconds(5)
+
+    /// The configuration, which gains the default clients and the run-time changes as the check runs.
+    private(set) var configuration: Configuration
+    private(set) var errors: [String] = []
+    private(set) var warnings: [String] = []
+
+    private let file: String?
+    /// Whether the node runs under the packaged unit, and so has other capabilities than this process.
+    private let isPackaged: Bool
+
+    init(_ configuration: Configuration, file: String?, isPackaged: Bool) {
+        self.configuration = configuration
+        self.file = file
+        self.isPackaged = isPackaged
+    }
+
+    /// Runs every step, even after an error.
+    ///
+    /// - Parameter readsRedis: Whether to include the changes that the node has not stored yet.
+    mutating func run(readsRedis: Bool) async {
+        let running = LocalNode(stateDirectory: node.state)
+        for (key, address) in node.listenAddresses {
+            await checkPort(address, setBy: key, running: running)
+        }
+        checkStateDirectory(running: running)
+        await checkClusterSecret()
+        addDefaultClients()
+        await addRunTimeChanges(readsRedis: readsRedis)
+    }
+
+    private var node: NodeSettings { configuration.node }
+
+    // MARK: Ports
+
+    private mutating func checkPort(_ address: HostPort, setBy key: String, running: LocalNode?) async {
+        guard let failure = address.bindFailure() else { return }
+        switch address.bindErrno() {
+        case EACCES where isPackaged:
+            // The unit grants CAP_NET_BIND_SERVICE.
+            return
+        case EADDRINUSE, EACCES:
+            if running?.uses(port: address.port) == true { return }
+            // A cluster node can run without a state directory, and then cannot announce itself.
+            if running == nil, await isNodeResponding() {
+                warnings.append(CheckPhrase.alreadyRunning(node.id, on: address).translated)
+                return
+            }
+        default:
+            break
+        }
+        errors.append("\(key): \(failure.message)")
+    }
+
+    /// Whether a node with this name responds at `node.listen`.
+    private func isNodeResponding() async -> Bool {
+        let request = CurlRequest(node.localURL.appending(path: "/livez"), caFile: node.peersCA)
+        let response = try? await CurlClient.shared.send(request, timeout: Self.nodeTimeout)
+        return response?.header("X-Wxkeeper-Node") == node.id.rawValue
+    }
+
+    // MARK: The state directory
+
+    private mutating func checkStateDirectory(running: LocalNode?) {
+        if let running, !running.isDescribed(by: node, in: file) {
+            reject(state: .rejected(.file(.locked, path: node.state)))
+        }
+
+        let isSingleNode = configuration.cluster == nil
+        do throws(StoreError) {
+            guard DirectoryPath.isWritable(node.state) else { throw .file(node.state) }
+            if isSingleNode {
+                try FileStore.checkAccess(to: node.state)
+            }
+        } catch {
+            if isSingleNode {
+                reject(state: error)
+            } else {
+                warnings.append("node.state: " + error.diskMessage.sentence(in: .user))
+            }
+        }
+    }
+
+    private mutating func checkClusterSecret() async {
+        do {
+            guard let warning = try await SecretCheck.run(on: configuration) else { return }
+            warnings.append(warning.sentence(in: .user))
+        } catch {
+            errors.append(error.message.sentence(in: .user))
+        }
+    }
+
+    private mutating func reject(state error: StoreError) {
+        errors.append("node.state: " + error.diskMessage.sentence(in: .user))
+    }
+
+    // MARK: Apps and clients
+
+    private mutating func addDefaultClients() {
+        do {
+            let clients = try DefaultClients(for: configuration, hasFile: file != nil, isDryRun: true)
+            configuration = clients.added(to: configuration)
+        } catch {
+            errors.append(error.message)
+        }
+    }
+
+    private mutating func addRunTimeChanges(readsRedis: Bool) async {
+        var registry: Registry
+        do {
+            let copy = try RegistryFile(in: node.state, of: configuration.cluster).read()
+            registry = Registry(file: configuration, copy: copy)
+        } catch {
+            errors.append(Message.registryCopyUnusable(path: error.path).sentence(in: .user))
+            return
+        }
+
+        if readsRedis, let cluster = configuration.cluster {
+            let keyring = Keyring(cluster)
+            let store = RedisStore(cluster: cluster.name, route: cluster.redis, keyring: keyring, logger: .silent)
+            // `LiveCheck` reports problems with Redis.
+            try? await registry.merge(RegistryLog(in: store, cluster: cluster.name, keyring: keyring))
+            await store.close()
+        }
+
+        let state = Registrar.State(registry: registry)
+        let review = DirectoryReview(state.directory)
+        let entryErrors = state.entryFailures.map { $0.alarm(on: node.id).message }
+        errors += (entryErrors + review.errors).map { $0.sentence(in: .user) }
+        warnings += review.warnings.map { $0.sentence(in: .user) }
+        if state.directory.mayBeIncomplete, !readsRedis {
+            warnings.append(CheckPhrase.noLocalCopy.translated)
+        }
+        configuration = state.directory.configuration
+    }
+}

@@ -1,0 +1,119 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@Suite(.serialized) struct RunTimeAppTests {
+    private let check = "wxkeeper check --config a.yaml"
+    private let asAdmin = "WXKEEPER_KEY=\(clientKey) wxkeeper"
+    private let admin = "{ id: ops, key: { value: \(clientKey) }, can: [admin] }"
+
+    @Test func `an app imported from variables keeps its token, and no longer needs them`() async throws {
+        try await Machine.with { machine in
+            let program = "WXKEEPER_LISTEN=\(machine.address) wxkeeper"
+            let node = try await machine.serve(
+                "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) \(program) serve"
+            )
+            let rename = "wxkeeper app set \(appid) --name Shop"
+            #expect(try await machine.run(rename).errors.contains("app import \(appid)"))
+
+            try await machine.run("wxkeeper app import \(appid) && \(rename)").checked()
+            #expect(try await machine.run("WXKEEPER_APPID=\(appid) \(program) check").errors.contains("is ignored"))
+            await node.kill()
+            try await machine.serve("\(program) serve")
+
+            #expect(try await machine.run("wxkeeper app show \(appid)").output.contains("name: Shop"))
+            #expect(machine.wechat.calls.count { $0.result == .issued || $0.result == .repeated } == 1)
+        }
+    }
+
+    @Test func `check and reload see an imported app that only a client in the file still lists`() async throws {
+        try await Machine.with { machine in
+            try machine.configure("clients: [\(admin), { id: shop, key: { value: \(clientKey)2 }, apps: [\(appid)] }]")
+            try await machine.serve()
+
+            try await machine.run("\(asAdmin) app import \(appid) && sed -i 2,3d a.yaml").checked()
+
+            #expect(try await machine.run(check).checked().contains(appid))
+            #expect(try await machine.run("wxkeeper reload --config a.yaml").checked().contains("apps: 1"))
+        }
+    }
+
+    @Test func `check fails if the next start would, and creates nothing`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.run("\(check) && test ! -e .local").checked()
+            try await machine.serve()
+            let other = "WXKEEPER_LISTEN=127.0.0.1:\(try machine.sandbox.port())"
+
+            for (command, error) in [
+                ("WXKEEPER_LISTEN=127.0.0.1:\(machine.wechat.port)", "already in use"),
+                ("WXKEEPER_NODE_ID=b \(other)", "another process"),
+                ("HOME=/dev/null \(other)", "node.state"),
+                ("mkdir -p s/secret; WXKEEPER_STATE=s \(other)", "s/secret"),
+                ("mkdir k; echo >k/admin.key; WXKEEPER_STATE=k \(other)", "k/admin.key"),
+                ("mkdir r; echo >r/registry; WXKEEPER_STATE=r \(other)", "r/registry"),
+                ("prlimit --nofile=20", "open file limit"),
+            ] {
+                let result = try await machine.run("\(command) \(check)")
+                #expect(result.terminationStatus == .exited(78), "\(command)")
+                #expect(result.errors.contains(error), "\(command)")
+            }
+        }
+    }
+
+    @Test func `check validates the file against the run-time clients`() async throws {
+        try await Machine.with { machine in
+            let callback = "callback: { token: { value: abc }, mode: plain, subscribers: [{ id: a, client: ops }] }"
+            try machine.configure(app: callback)
+            #expect(try await machine.run(check).terminationStatus == .exited(78))
+
+            try await machine.serve()
+            try await machine.run("wxkeeper client add ops --apps all --can listen && \(check)").checked()
+
+            try machine.configure(clientSection)
+            #expect(try await machine.run(check).errors.contains("client ops was added at run time"))
+        }
+    }
+
+    @Test func `an app with api none gets a token only while it is switched to another API`() async throws {
+        try await Machine.with { machine in
+            try await machine.run("wxkeeper init . --appid \(appid) --api none --listen \(machine.address)").checked()
+            try await machine.serve("WXKEEPER_ADMIN_KEY=\(clientKey) wxkeeper serve --config wxkeeper.yaml")
+            let account = "appid=\(appid)&secret=\(clientKey)"
+            let logIn =
+                "curl -s '\(machine.address)/sns/jscode2session?\(account)&js_code=1&grant_type=authorization_code'"
+            let call = "curl -s '\(machine.address)/cgi-bin/menu/get?access_token=\(clientKey)'"
+            let setSecret = "\(asAdmin) app set-secret \(appid)"
+
+            #expect(try await machine.run("\(asAdmin) status").output.contains(/wx\w+ +none/))
+            #expect(try await machine.run(call).output.contains(/48001.*api: none/))
+            #expect(try await machine.run(logIn).output.contains(/48001.*app set-secret/))
+            #expect(try await machine.run("echo \(appSecret)x | \(setSecret)").errors.contains("40125"))
+            #expect(try await machine.run("echo \(appSecret) | \(setSecret) && \(logIn)").output.contains("40029"))
+            #expect(machine.wechat.token(of: appid) == nil)
+
+            try await machine.run("\(asAdmin) app set \(appid) --api stable").checked()
+            try await machine.waitUntil("\(asAdmin) token --json", prints: "expires_in")
+            try await machine.run("\(asAdmin) app set \(appid) --api none").checked()
+            #expect(try await machine.run("\(asAdmin) token").errors.contains(/404.*api: none/))
+        }
+    }
+
+    @Test func `a node with an admin and empty state is not ready until it has reached Redis`() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            try machine.configure("clients: [\(admin)]\n" + clusterSection(redis))
+            let ready = "curl -s \(machine.address)/readyz"
+            let read = "WXKEEPER_KEY=a-key-added-at-run-time wxkeeper token 2>&1"
+            await redis.stop()
+
+            try await machine.start().waitFor("listening")
+            #expect(try await machine.run(ready).output.contains("awaiting-changes"))
+            #expect(try await machine.run(read).output.contains("HTTP 503"))
+
+            try await redis.start()
+            try await machine.waitUntil(ready, prints: #""ready":true"#)
+            #expect(try await machine.run(read).output.contains("HTTP 401"))
+        }
+    }
+}
