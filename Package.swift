@@ -290,6 +290,12 @@ let package = Package(
             ],
             swiftSettings: settings
         ),
+        .target(
+            name: "Drills",
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "Localization", .unixSignals],
+            path: "Sources/Features/Drills",
+            swiftSettings: settings
+        ),
 
         // The wiring and the commands.
         .target(
@@ -305,7 +311,7 @@ let package = Package(
             name: "wxkeeper",
             dependencies: [
                 "Admin", "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "CLinux", "Console", "CurlClient",
-                "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
+                "Drills", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
                 "KeeperServer", "KeeperStore", "Localization", "RedisClient", "Storage", "Threads", "TokenAPI",
                 "WeChatAPI", .argumentParser, .logging, .nioCore, .nioPosix, .serviceLifecycle, .unixSignals,
             ],
@@ -328,7 +334,7 @@ let package = Package(
         .target(
             name: "ClusterLab",
             dependencies: [
-                "Basics", "CurlClient", "KeeperCore", "Localization", "WeChatSimulator", .nioCore, .nioPosix,
+                "Basics", "CurlClient", "Drills", "KeeperCore", "Localization", "WeChatSimulator", .nioCore, .nioPosix,
                 .subprocess, .systemPackage,
             ],
             path: "Sources/Lab/ClusterLab",
@@ -347,7 +353,7 @@ let package = Package(
         .executableTarget(
             name: "wxkeeper-lab",
             dependencies: [
-                "Basics", "CallLog", "ClusterLab", "ClusterSimulation", "CurlClient", "KeeperConfiguration",
+                "Basics", "CallLog", "ClusterLab", "ClusterSimulation", "CurlClient", "Drills", "KeeperConfiguration",
                 "KeeperCore", "KeeperStore", "Localization", "Storage", "WeChatSimulator", .argumentParser, .logging,
                 .systemPackage, .unixSignals,
             ],
@@ -528,6 +534,12 @@ let package = Package(
                 "Localization", "ServerFixtures", "Storage", "TestSupport", .httpTypes, .hummingbirdCore, .nioHTTP1,
             ],
             path: "Tests/Features/ConsoleTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "DrillsTests",
+            dependencies: ["CurlClient", "Drills", "Localization"],
+            path: "Tests/Features/DrillsTests",
             swiftSettings: settings
         ),
         .testTarget(

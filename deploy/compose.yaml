@@ -35,6 +35,7 @@ x-settings: &settings
   WXKEEPER_CLIENT_KEY: ${WXKEEPER_CLIENT_KEY:?set it in deploy/.env}
   WXKEEPER_ADMIN_KEY: ${WXKEEPER_ADMIN_KEY:?set it in deploy/.env}
   WXKEEPER_LISTEN: 0.0.0.0:2130
+  WXKEEPER_PUBLIC: 0.0.0.0:2180
   WXKEEPER_PLAINTEXT: "true"
 
 # A new volume at /var/lib/wxkeeper, the image's node.state, belongs to the image's user as that folder does.
@@ -67,15 +68,19 @@ services:
     image: haproxy:2.8-bookworm
     depends_on: [a, b, c]
     restart: unless-stopped
-    # The standard configuration, rewritten for this network's addresses.
+    # The standard configuration, rewritten for this network's addresses and with the public port enabled.
     command:
       - sh
       - -c
       - |
         sed 's/bind 127.0.0.1:/bind 0.0.0.0:/; s/127.0.0.1:213\([123]\)/10.213.0.1\1:2130/' /haproxy.cfg >/tmp/haproxy.cfg
+        sed -i 's/^## //; s/bind :80/bind :2180/; s/127.0.0.1:218\([123]\)/10.213.0.1\1:2180/' /tmp/haproxy.cfg
         exec haproxy -W -db -f /tmp/haproxy.cfg
     volumes: ["./haproxy/haproxy.cfg:/haproxy.cfg:ro"]
-    ports: ["127.0.0.1:2130:2130"]
+    ports:
+      - "127.0.0.1:2130:2130"
+      # The public port serves only callbacks. To let WeChat reach it, change this to "80:2180".
+      - "127.0.0.1:2180:2180"
 
 volumes: { a: {}, b: {}, c: {}, redis: {} }
 

@@ -362,6 +362,45 @@ paths:
                     description: The nodes that did not confirm. They deliver their events when they rejoin.
                     items: { type: string }
         default: { $ref: "#/components/responses/Failure" }
+  /admin/push:
+    post:
+      operationId: pushTestMessage
+      summary: Send a text message from the user `wxkeeper-test` to an app's subscribers
+      description: "A subscriber with a URL gets one attempt, of up to 60 seconds. 409: the app has no subscribers."
+      tags: [operation]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [text]
+              properties:
+                appid: { $ref: "#/components/schemas/AppID" }
+                text: { type: string, minLength: 1, description: Up to 2048 bytes. }
+                format: { type: string, enum: [xml, json], default: xml }
+      responses:
+        "200":
+          description: The result for each subscriber, even if some failed.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [node, subscribers]
+                properties:
+                  node: { type: string, description: The node that sent it. }
+                  subscribers:
+                    type: array
+                    items:
+                      type: object
+                      required: [id, result]
+                      properties:
+                        id: { type: string }
+                        result: { type: string, enum: [delivered, queued, filtered, failed] }
+                        reply: { type: string }
+                        error: { type: string }
+        default: { $ref: "#/components/responses/Failure" }
 
   /livez:
     get:
@@ -597,6 +636,22 @@ paths:
                 properties:
                   node: { type: string, description: The node that sent it. }
                   response: { type: string, examples: ["HTTP 200, errcode 0"] }
+        default: { $ref: "#/components/responses/Failure" }
+  /operate/ping-nodes:
+    post:
+      operationId: pingNodes
+      summary: Check that this node can forward requests to every other running node
+      description: "Changes nothing, and never calls WeChat. 502: a node did not respond."
+      tags: [operation]
+      responses:
+        "200":
+          description: Every node responded.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [node]
+                properties: { node: { type: string, description: The node that sent the pings. } }
         default: { $ref: "#/components/responses/Failure" }
   /operate/refresh:
     post:
@@ -961,6 +1016,7 @@ components:
           required: [apps, unhealthy_apps, reads, fetches_succeeded, fetches_failed]
           additionalProperties: { type: integer, format: int64 }
         client: { type: string, description: The id of the requesting client. }
+        client_apps: { type: array, items: { type: string }, description: "Its `apps`, unless it has all." }
         can_operate: { type: boolean }
         can_admin: { type: boolean }
         accepts_changes: { type: boolean, description: False without Redis or without a writable `node.state`. }
@@ -1006,6 +1062,7 @@ components:
         fingerprint: { type: string }
         seconds_left: { type: integer }
         lifetime_seconds: { type: integer }
+        cause: { type: string, description: Why it was fetched. `due` is a planned renewal. }
         age_seconds: { type: integer }
         error: { type: object, properties: { errcode: { type: integer }, summary: { type: string } } }
         next_attempt_seconds: { type: integer }

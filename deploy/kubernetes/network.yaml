@@ -13,6 +13,9 @@ spec:
         - namespaceSelector: { matchLabels: { wxkeeper: callers } }
       ports:
         - { port: http }
+    # The public port serves only callbacks, which can come from any address.
+    - ports:
+        - { port: public }
   egress:
     - to:
         - podSelector: { matchLabels: { app.kubernetes.io/name: wxkeeper } }
@@ -21,7 +24,7 @@ spec:
     - ports:
         - { port: 53, protocol: UDP }
         - { port: 53 }
-        # Redis, Sentinel, WeChat and the webhook. Add the port of wechat.proxy if you use one.
+        # Redis, Sentinel, WeChat and the webhook. Add the ports of wechat.proxy and your subscribers.
         - { port: 6379 }
         - { port: 26379 }
         - { port: 443 }

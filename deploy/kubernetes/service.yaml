@@ -20,3 +20,13 @@ spec:
   selector: { app.kubernetes.io/name: wxkeeper }
   ports:
     - { name: http, port: 2130, targetPort: http }
+---
+# For WeChat's callbacks. Expose only this one to the internet, with an Ingress or `type: LoadBalancer`.
+apiVersion: v1
+kind: Service
+metadata:
+  name: wxkeeper-public
+spec:
+  selector: { app.kubernetes.io/name: wxkeeper }
+  ports:
+    - { name: public, port: 80, targetPort: public }

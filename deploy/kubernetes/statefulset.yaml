@@ -48,6 +48,7 @@ spec:
               value: http://$(POD_IP):2130
           ports:
             - { name: http, containerPort: 2130 }
+            - { name: public, containerPort: 2180 }
           startupProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 1

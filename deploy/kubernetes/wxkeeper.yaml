@@ -5,6 +5,7 @@ cluster:
   secret: { file: /run/secrets/wxkeeper/cluster-secret }
 node:
   listen: 0.0.0.0:2130
+  public: 0.0.0.0:2180          # serves only callbacks, behind the Service wxkeeper-public
   plaintext: true               # terminate TLS at the Ingress, or set tls: { certificate: …, key: … }
 apps:
   - appid: wx0123456789abcdef

@@ -92,6 +92,11 @@ package protocol NodeAPI: Sendable {
     /// - Throws: If no authenticated response arrived. The leader may still have stepped down.
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome
 
+    /// Sends another node a request that has no effect, in the same way as a forwarded report.
+    ///
+    /// - Throws: If no authenticated response arrived within `Schedule.responseWait`.
+    func ping(_ peer: Member) async throws(Message)
+
     /// Posts a test message to the webhook.
     ///
     /// A failure raises an alarm, and a success clears it. Returns nil if no webhook is configured.

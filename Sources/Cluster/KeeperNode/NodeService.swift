@@ -309,6 +309,10 @@ extension NodeService: NodeAPI {
         try await peers.askToStepDown(leader, for: client)
     }
 
+    package func ping(_ peer: Member) async throws(Message) {
+        try await peers.ping(peer)
+    }
+
     package func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
         try await changes.make(request, absentMembers: absentMembers)
     }

@@ -85,6 +85,22 @@ struct OperateController: Sendable {
         }
     }
 
+    /// `POST /operate/ping-nodes`: checks that this node could forward a report, whichever node leads.
+    func pingNodes(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
+        let slot = try context.keepConnectionOpen(in: slots)
+        defer { extendLifetime(slot) }
+
+        let state = node.state
+        for peer in state.peers {
+            do {
+                try await node.ping(peer)
+            } catch {
+                throw APIError(.badGateway, .cannotForward(from: state.me.name, cause: error))
+            }
+        }
+        return Response(json: ["node": state.me.name])
+    }
+
     /// `POST /operate/alarm-test`: posts a message to this node's webhook, and returns the webhook's response.
     func testAlarm(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try limiter.admit(context.requireClient(), .reports)

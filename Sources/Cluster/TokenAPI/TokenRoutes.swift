@@ -61,6 +61,7 @@ package enum TokenRoutes {
             Route(.get, "/leader", for: .anyone, use: health.leadership),
 
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
+            Route(.post, "/operate/ping-nodes", for: .client(.operate), use: operate.pingNodes),
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
             Route(.post, "/operate/alarm-test", for: .client(.operate), use: operate.testAlarm),
 

@@ -30,6 +30,7 @@ package struct CallbackService: Service {
             operationSlots: resources.operationSlots,
             logger: logger
         )
+        let tests = TestPushController(broker: broker, operationSlots: resources.operationSlots, logger: logger)
         routes = [
             Route(.get, "/callback/{name}", for: .anyone, use: pushes.check).madePublic(),
             Route(.post, "/callback/{name}", for: .anyone, use: pushes.push).madePublic(),
@@ -38,6 +39,7 @@ package struct CallbackService: Service {
             Route(.get, "/inbox", for: .client(.observe), use: inbox.show),
             Route(.post, "/operate/events/retry", for: .client(.operate), use: inbox.retry),
             Route(.post, "/operate/events/discard", for: .client(.operate), use: inbox.discard),
+            Route(.post, "/admin/push", for: .client(.admin), use: tests.push),
         ]
     }
 

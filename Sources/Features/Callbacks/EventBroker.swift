@@ -375,6 +375,35 @@ package final class EventBroker: Sendable {
         try await store.outbox.eraseDeletedData()
     }
 
+    // MARK: Test messages
+
+    /// Posts a test message to a subscriber's URL, and returns the reply that WeChat would get.
+    ///
+    /// The message is not queued, so a failed test leaves no backlog and raises no alarm.
+    func sendTest(_ push: IncomingPush, to subscriber: Subscriber) async throws(DeliveryFailure) -> PassiveReply {
+        guard let slot = jobSlots.take(for: subscriber.id.queueName) else { throw .busy }
+        defer { extendLifetime(slot) }
+
+        let eventID = keyring.encrypt(push, receivedAt: .now).eventID
+        guard subscriber.replies != .never else {
+            try await sender.send(push.message, eventID: eventID, to: subscriber, of: push.app)
+            return .nothing
+        }
+
+        let limit = subscriber.replies == .only ? PushDecision.replyOnlyLimit : PushDecision.replyIfInTimeLimit
+        let deadline = ContinuousClock.now + limit
+        let reply = try await sender.reply(of: subscriber, to: push, eventID: eventID)
+        if let failure = PushDecision.failure(of: reply, to: push, isLate: .now > deadline) { throw failure }
+        return reply
+    }
+
+    /// Queues a test message for one pull subscriber, and returns false if the disk fails.
+    func queueTest(_ push: IncomingPush, for subscriber: Subscriber.ID) async -> Bool {
+        var arrival = keyring.encrypt(push, receivedAt: .now)
+        arrival.events.removeAll { $0.subscriber != subscriber }
+        return await store.store(arrival) != nil
+    }
+
     // MARK: Background work
 
     private func everySecond(_ work: () async -> Void) async {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import ClusterLab
+import Drills
 import FoundationEssentials
 import Localization
 

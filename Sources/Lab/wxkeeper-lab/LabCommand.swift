@@ -2,7 +2,6 @@ import ArgumentParser
 import ClusterLab
 import Glibc
 import SystemPackage
-import UnixSignals
 
 @main
 struct LabCommand: AsyncParsableCommand {
@@ -17,24 +16,6 @@ struct LabCommand: AsyncParsableCommand {
 func printAndFlush(_ text: String) {
     print(text)
     fflush(nil)
-}
-
-/// Runs `body`, canceling it on SIGINT, SIGTERM or SIGHUP.
-///
-/// If interrupted, waits for `body` to clean up and returns nil.
-func untilInterrupted<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value? {
-    let signals = await UnixSignalsSequence(trapping: .sigint, .sigterm, .sighup)
-    return try await withThrowingTaskGroup(of: Value?.self) { group in
-        group.addTask { try await body() }
-        group.addTask {
-            await signals.waitForFirst()
-            return nil
-        }
-
-        defer { group.cancelAll() }
-        guard let firstResult = try await group.next() else { return nil }
-        return firstResult
-    }
 }
 
 /// Exits with status 69 if wxkeeper, Redis or any of the given programs is not installed.
@@ -54,14 +35,5 @@ func requirePrograms(_ names: [String]) throws {
 func require(_ option: String, _ value: Int, in range: ClosedRange<Int>) throws {
     guard range.contains(value) else {
         throw ValidationError("\(option) is \(value); expected \(range.lowerBound) to \(range.upperBound)")
-    }
-}
-
-extension UnixSignalsSequence {
-    /// Returns when one of the signals arrives, or when the task is canceled.
-    func waitForFirst() async {
-        for await _ in self {
-            return
-        }
     }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Basics
+import Drills
 import UnixSignals
 import WeChatSimulator
 

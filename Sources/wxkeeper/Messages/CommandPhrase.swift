@@ -104,8 +104,8 @@ package enum CommandPhrase {
     )
 
     package static let privilegedPort = Localized(
-        en: "permission denied; choose a port above 1023",
-        zh: "权限不足，请改用大于 1023 的端口"
+        en: "permission denied; choose a port above 1023, or grant CAP_NET_BIND_SERVICE as our systemd unit does",
+        zh: "权限不足，请改用大于 1023 的端口，或者像自带的 systemd 服务那样授予 CAP_NET_BIND_SERVICE"
     )
 
     package static let nonLocalAddress = Localized(

@@ -8,6 +8,12 @@ import Localization
 ///
 /// The key is never passed as an argument, because other users could see it.
 struct RemoteOptions: ParsableArguments {
+    /// A response, and the request that produced it, including its key.
+    struct Exchange {
+        let request: CurlRequest
+        let response: CurlResponse
+    }
+
     /// A node, and the keys to try there, in order.
     private struct Target {
         let url: HTTPURL
@@ -48,6 +54,16 @@ struct RemoteOptions: ParsableArguments {
         needsKey: Bool = true,
         waiting wait: Duration = .zero
     ) async throws -> CurlResponse {
+        try await exchange(path, query: query, needsKey: needsKey, waiting: wait).response
+    }
+
+    /// Like `get`, but also returns the request, for a command that repeats it with a client of its own.
+    func exchange(
+        _ path: String,
+        query: KeyValuePairs<String, String?> = [:],
+        needsKey: Bool = true,
+        waiting wait: Duration = .zero
+    ) async throws -> Exchange {
         var parameters: [(name: String, value: String)] = []
         for case (let name, let value?) in query {
             parameters.append((name, value))
@@ -81,7 +97,7 @@ struct RemoteOptions: ParsableArguments {
             body: body,
             caFile: caFile
         )
-        return try await send(request, to: target, timeout: Self.changeTimeout)
+        return try await send(request, to: target, timeout: Self.changeTimeout).response
     }
 
     /// Prints the response body, formatted by `describe` unless `--json` is set.
@@ -101,7 +117,8 @@ struct RemoteOptions: ParsableArguments {
         return body
     }
 
-    private func error(in response: CurlResponse) -> CommandError {
+    /// Describes a response that is not the expected one.
+    func error(in response: CurlResponse) -> CommandError {
         struct ErrorBody: Decodable {
             let errmsg: String
         }
@@ -149,13 +166,13 @@ struct RemoteOptions: ParsableArguments {
         throw CommandError(.usage, RemotePhrase.notLocalNode(url: "\(url)", stateDirectory: stateDirectory))
     }
 
-    private func send(_ request: CurlRequest, to target: Target, timeout: Duration) async throws -> CurlResponse {
+    private func send(_ request: CurlRequest, to target: Target, timeout: Duration) async throws -> Exchange {
         var request = request
         var untriedKeys = target.keys[...]
         while true {
             request.headers["Authorization"] = untriedKeys.popFirst().map { "Bearer \($0.reveal())" }
             let response = try await sendOnce(request, to: target.url, timeout: timeout)
-            if response.status != 401 || untriedKeys.isEmpty { return response }
+            if response.status != 401 || untriedKeys.isEmpty { return Exchange(request: request, response: response) }
         }
     }
 

@@ -5,8 +5,6 @@ import Localization
 ///
 /// Every row must have the same number of cells.
 struct TextTable {
-    /// The start of the East Asian Unicode blocks, where characters are two columns wide.
-    private static let firstWideScalar: UInt32 = 0x2E80
     private static let gap = 2
 
     private var rows: [[String]] = []
@@ -29,20 +27,15 @@ struct TextTable {
     }
 
     private func width(ofColumn column: Int) -> Int {
-        rows.map { Self.width(of: $0[column]) }.max() ?? 0
+        rows.map { $0[column].terminalWidth }.max() ?? 0
     }
 
     private static func line(of cells: [String], widths: [Int]) -> String {
         var line = ""
         for (cell, columnWidth) in zip(cells, widths) {
-            let padding = columnWidth - width(of: cell) + gap
+            let padding = columnWidth - cell.terminalWidth + gap
             line += cell + String(repeating: " ", count: padding)
         }
         return line.trimmed
-    }
-
-    private static func width(of cell: String) -> Int {
-        let wideCount = cell.unicodeScalars.count { $0.value >= firstWideScalar }
-        return cell.unicodeScalars.count + wideCount
     }
 }

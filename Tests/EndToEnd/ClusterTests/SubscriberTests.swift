@@ -330,6 +330,28 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
+    @Test func thePushCommandReportsEachSubscriber() async throws {
+        try await CallbackFixture.with("replies: true") { fixture in
+            let front = fixture.cluster.front
+            let admin = front.using(key: fixture.cluster.plan.adminKey)
+            #expect(try await front.run("push", stable, "hi").errors.contains("HTTP 403"))
+
+            let output = try await admin.run("push", stable, "confidential").checked()
+            #expect(output.contains(/program +delivered.*echo: confidential/))
+            #expect(output.contains(/worker +queued/))
+            #expect(try await fixture.worker.get("/events").text.contains("confidential"))
+
+            fixture.program.setBehavior { _ in .status(500) }
+            let failure = try await admin.run("push", stable, "hi")
+            #expect(failure.terminationStatus == .exited(1))
+            #expect(failure.output.contains(/program +FAILED.*HTTP 500/))
+
+            try fixture.cluster.reload(replacing: "replies: true", with: "types: [image]")
+            try await eventually(front, shows: "image", at: "/inbox")
+            #expect(try await admin.run("push", stable, "hi").checked().contains(/program +not sent/))
+        }
+    }
+
     @Test func theBacklogIsStillShownAfterARestartWithNoSubscribers() async throws {
         try await CallbackFixture.with { fixture in
             let node = fixture.cluster.nodes[0]

@@ -146,6 +146,16 @@ extension Cluster {
     }
 }
 
+extension LabClient {
+    /// The environment in which commands use this client's URL and key.
+    var variables: [String: String] { ["WXKEEPER_URL": url, "WXKEEPER_KEY": key] }
+
+    /// Runs a `wxkeeper` command as this client.
+    func run(_ arguments: String...) async throws -> ProcessResult {
+        try await ProcessResult(running: "wxkeeper", arguments, environment: variables)
+    }
+}
+
 extension LabNode {
     /// Edits the configuration, and sends SIGHUP if the node is running.
     func reload(replacing old: String, with new: String) throws {

@@ -191,6 +191,8 @@ final class FakeNode: NodeAPI {
         with { $0.stepDownOutcome }
     }
 
+    func ping(_ peer: Member) async throws(Message) {}
+
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
         guard let outcome = with({ $0.forwardedOutcome }) else { throw .forwardFailed(to: leader, error: "timed out") }
         return outcome

@@ -128,6 +128,7 @@ package struct CredentialState: Equatable, Sendable {
             version: Record.version(holding: credential),
             epoch: credential?.epoch ?? 0,
             fingerprint: credential?.fingerprint,
+            cause: credential?.cause,
             left: remainingLifetime(at: now),
             lifetime: credential?.lifetime,
             age: credential.map { now - $0.fetchedAt },

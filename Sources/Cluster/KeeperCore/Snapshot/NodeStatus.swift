@@ -33,6 +33,8 @@ package struct CredentialStatus: Equatable, Sendable {
     /// The term in which it was fetched.
     package var epoch: Epoch
     package var fingerprint: Fingerprint?
+    /// Why it was fetched.
+    package var cause: FetchCause?
     /// The remaining lifetime, or zero if it counts as dead.
     package var left: Duration?
     /// The lifetime that WeChat gave it.

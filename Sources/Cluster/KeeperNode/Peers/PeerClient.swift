@@ -59,6 +59,11 @@ struct PeerClient: Sendable {
         return digest
     }
 
+    /// Sends the cheapest request that has no effect, and ignores the reply.
+    func ping(_ node: Member) async throws(Message) {
+        _ = try await ask(.inventoryDigest, of: node, timeout: Schedule.responseWait)
+    }
+
     /// Asks a node to apply an entry that is in the store.
     ///
     /// Returns false if the peer has not applied the change or does not respond.

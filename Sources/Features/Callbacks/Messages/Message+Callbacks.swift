@@ -94,6 +94,33 @@ extension Message {
         )
     }
 
+    static func noSubscribers(of app: AppID) -> Message {
+        Message(
+            code: "no-subscribers",
+            severity: .info,
+            summary: Localized(en: "\(app) has no subscribers", zh: "\(app) 没有订阅方"),
+            advice: Localized(en: "add one as described in docs/callbacks.md", zh: "请参照 docs/zh/callbacks.md 添加")
+        )
+    }
+
+    static func testPushed(to app: AppID, by client: String) -> Message {
+        Message(
+            code: "callback.test-pushed",
+            severity: .info,
+            summary: Localized(
+                en: "\(client) sent a test message to the subscribers of \(app)",
+                zh: "\(client) 向 \(app) 的订阅方发送了测试消息"
+            )
+        )
+    }
+
+    static let testNotStored = Message(
+        code: "callback.test-not-stored",
+        severity: .info,
+        summary: Localized(en: "the node cannot store the message", zh: "节点无法保存这条消息"),
+        advice: Localized(en: "check that node.state is writable and not full", zh: "请确认 node.state 可写、磁盘未满")
+    )
+
     package static func acknowledgementMalformed(maxCount: Int) -> Message {
         Message(
             code: "bad-acknowledgement",

@@ -39,6 +39,8 @@ package struct StatusDocument: Codable, Sendable {
     package var hasWebhook: Bool
     /// The id of the client that made the request.
     package var client: String
+    /// The apps that the client may use, or nil for all.
+    package var clientApps: [String]?
     /// Whether that client may use `/operate`.
     package var canOperate: Bool
     /// Whether that client may change apps and clients.
@@ -115,6 +117,8 @@ package struct StatusDocument: Codable, Sendable {
         package var state: CredentialCondition
         package var version: UInt64
         package var fingerprint: String?
+        /// Why it was fetched: the raw value of a `FetchCause`.
+        package var cause: String?
         package var secondsLeft: Int64?
         package var lifetimeSeconds: Int64?
         package var ageSeconds: Int64?
@@ -127,7 +131,7 @@ package struct StatusDocument: Codable, Sendable {
         package var rotationsToday: Int
 
         private enum CodingKeys: String, CodingKey {
-            case appid, name, kind, source, state, version, fingerprint
+            case appid, name, kind, source, state, version, fingerprint, cause
             case secondsLeft, lifetimeSeconds, ageSeconds, nextAttemptSeconds, rotationsToday
             case tokenType = "type"
             case isHealthy = "healthy"

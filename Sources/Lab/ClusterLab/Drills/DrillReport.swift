@@ -1,4 +1,5 @@
 import Basics
+import Drills
 import FoundationEssentials
 import Localization
 

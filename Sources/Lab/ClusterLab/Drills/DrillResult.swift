@@ -1,4 +1,5 @@
 import Basics
+import Drills
 import Localization
 
 /// The combined results from all runs of a drill.
@@ -64,55 +65,34 @@ package struct DrillResult: Sendable {
 // MARK: As a table
 
 extension DrillResult {
-    private static let columns = [
-        "drill", "result", "runs", "reads", "per s", "failed", "dead token", "calls", "no response", "twice",
-        "overlaps",
-        "needless", "new leader",
-        "limit",
-    ]
-    private static let nameColumnWidth = 23
+    private static let table = DrillTable(
+        [
+            .runs, .reads, .rate, .failed, .deadToken, .calls, .noResponse, .twice, .overlaps, .needless, .newLeader,
+            .limit,
+        ],
+        in: .english
+    )
 
     /// The header row for terminal output.
-    package static var tableHeading: String { align(columns) }
+    package static var tableHeading: String { table.heading }
 
     /// This drill's row of the table, plus one line for each violation.
-    package var tableRow: String { ([Self.align(cells)] + englishViolations).joined(separator: "\n    ") }
-
-    /// One cell for each of the `columns`.
-    private var cells: [String] {
-        [
-            drill.name,
-            hasPassed ? "ok" : "FAILED",
-            String(runs.count),
-            String(reads),
-            String(readsPerSecond),
-            String(failedReads),
-            Self.cell(for: deadTime),
-            String(calls),
-            String(callCount(outcome: .noResponse)),
-            String(repeatedCalls),
-            String(overlaps),
-            String(needlessRotations),
-            Self.cell(for: takeovers.max()),
-            Self.cell(for: drill.maxTakeover),
+    package var tableRow: String {
+        let figures: [DrillTable.Column: String?] = [
+            .runs: String(runs.count),
+            .reads: String(reads),
+            .rate: String(readsPerSecond),
+            .failed: String(failedReads),
+            .deadToken: deadTime.millisecondsText,
+            .calls: String(calls),
+            .noResponse: String(callCount(outcome: .noResponse)),
+            .twice: String(repeatedCalls),
+            .overlaps: String(overlaps),
+            .needless: String(needlessRotations),
+            .newLeader: takeovers.max()?.millisecondsText,
+            .limit: drill.maxTakeover?.millisecondsText,
         ]
-    }
-
-    private static func cell(for time: Duration?) -> String {
-        time?.millisecondsText ?? "-"
-    }
-
-    /// Left-aligns the name, and right-aligns each figure under its heading.
-    private static func align(_ cells: [String]) -> String {
-        var line = cells[0] + padding(for: cells[0], toWidth: nameColumnWidth)
-        for (cell, heading) in zip(cells, columns).dropFirst() {
-            line += padding(for: cell, toWidth: heading.count + 2) + cell
-        }
-        return line
-    }
-
-    private static func padding(for cell: String, toWidth width: Int) -> String {
-        String(repeating: " ", count: max(width - cell.count, 1))
+        return Self.table.row(drill.name, figures: figures, violations: violations)
     }
 }
 

@@ -1,4 +1,5 @@
 import Basics
+import Drills
 import Localization
 
 /// A timeline chart for one run, with a lane for each kind of event.

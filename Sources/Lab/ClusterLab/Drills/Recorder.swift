@@ -1,4 +1,5 @@
 import CurlClient
+import Drills
 import KeeperCore
 import Localization
 import Synchronization
@@ -34,7 +35,7 @@ package final class Recorder: Sendable {
     /// The start of the load, on the simulator's clock.
     private let origin: Instant
     private let recording = Mutex(Recording())
-    private let isFinished = Atomic(false)
+    private let pacer = Pacer()
 
     /// Reads each app's token in turn while `body` runs, and for half a second before and after.
     ///
@@ -57,11 +58,7 @@ package final class Recorder: Sendable {
             }
             for load in otherLoads {
                 group.addTask {
-                    await recorder.repeatUntilFinished(
-                        every: load.period,
-                        maxConcurrent: load.maxConcurrent,
-                        load.action
-                    )
+                    await recorder.pacer.run(every: load.period, maxConcurrent: load.maxConcurrent, load.action)
                 }
             }
             for node in cluster.nodes where samplesRoles {
@@ -76,7 +73,7 @@ package final class Recorder: Sendable {
                 recorder.recording.withLock { $0.error = "\(error)" }
             }
             recorder.recording.withLock { $0.length = recorder.now }
-            recorder.isFinished.store(true, ordering: .relaxed)
+            recorder.pacer.stop()
         }
         return recorder.finish()
     }
@@ -88,7 +85,7 @@ package final class Recorder: Sendable {
 
     /// Marks this moment on the timeline.
     func note(_ text: Localized) {
-        recording.withLock { $0.notes.append(Recording.Note(time: now, text: text)) }
+        recording.withLock { $0.notes.append(DrillNote(time: now, text: text)) }
     }
 
     /// Adds `event` to the timeline and measures how long `body` takes.
@@ -122,46 +119,26 @@ package final class Recorder: Sendable {
 
     private var now: Duration { cluster.wechat.now - origin }
 
-    private var timeout: Duration { .seconds(cluster.plan.hasLongTimeouts ? 30 : 10) }
+    private var timeout: Duration { cluster.plan.hasLongTimeouts ? .seconds(30) : TokenRead.timeout }
 
     private func keepReading(perSecond rate: Int) async {
-        await repeatUntilFinished(every: .seconds(1) / rate, maxConcurrent: Self.maxConcurrentRequests) { number in
+        await pacer.run(every: .seconds(1) / rate, maxConcurrent: Self.maxConcurrentRequests) { number in
             await self.read(number)
         }
     }
 
     private func keepCalling(_ calls: Calls) async {
         let period = Duration.seconds(1) / calls.perSecond
-        await repeatUntilFinished(every: period, maxConcurrent: Self.maxConcurrentRequests) { number in
+        await pacer.run(every: period, maxConcurrent: Self.maxConcurrentRequests) { number in
             await self.sendMessage(number, of: calls.app)
         }
     }
 
     private func keepSamplingRole(of node: LabNode) async {
-        await repeatUntilFinished(every: .milliseconds(100), maxConcurrent: 1) { _ in
+        await pacer.run(every: .milliseconds(100), maxConcurrent: 1) { _ in
             let isLeader = await node.isLeader
             let sample = Recording.RoleSample(time: self.now, isLeader: isLeader)
             self.recording.withLock { $0.rolesByNode[node.name, default: []].append(sample) }
-        }
-    }
-
-    /// Keeps a steady rate even when actions are slow, as long as fewer than `maxConcurrent` are running.
-    private func repeatUntilFinished(
-        every period: Duration,
-        maxConcurrent: Int,
-        _ action: @escaping @Sendable (_ number: Int) async -> Void
-    ) async {
-        let start = ContinuousClock.now
-        await withTaskGroup(of: Void.self) { group in
-            for number in 1... {
-                if number > maxConcurrent {
-                    await group.next()
-                }
-                if isFinished.load(ordering: .relaxed) || Task.isCancelled { break }
-
-                group.addTask { await action(number) }
-                try? await Task.sleep(until: start + period * number)
-            }
         }
     }
 
@@ -174,23 +151,16 @@ package final class Recorder: Sendable {
         let client = client(inRound: number / apps.count)
 
         let start = now
-        let outcome = await readToken(of: app, with: client)
         var isDead = false
-        if case .token(let token) = outcome {
-            isDead = !cluster.wechat.isAlive(token)
+        let outcome = await TokenRead.Outcome {
+            let response = try await client.get("/token?appid=\(app)", timeout: timeout)
+            if let token = response["access_token"] {
+                isDead = !cluster.wechat.isAlive(token)
+            }
+            return response
         }
         recording.withLock {
-            $0.reads.append(Recording.Read(app: app, start: start, end: now, outcome: outcome, isDead: isDead))
-        }
-    }
-
-    private func readToken(of app: String, with client: LabClient) async -> Recording.Read.Outcome {
-        do {
-            let response = try await client.get("/token?appid=\(app)", timeout: timeout)
-            guard let token = response["access_token"] else { return .failure(reason: "HTTP \(response.status)") }
-            return .token(token)
-        } catch {
-            return .failure(reason: "\(error)")
+            $0.reads.append(TokenRead(app: app, start: start, end: now, outcome: outcome, isDead: isDead))
         }
     }
 

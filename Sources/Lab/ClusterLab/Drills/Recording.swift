@@ -1,32 +1,10 @@
-import Basics
+import Drills
 package import Localization
 
 /// A cluster's behavior under load, as seen by callers and by WeChat.
 ///
 /// Times are relative to the start of the load.
 package struct Recording: Sendable {
-    struct Read {
-        enum Outcome {
-            case token(String)
-            /// The reason is a status such as `HTTP 503`, or libcurl's error.
-            case failure(reason: String)
-        }
-
-        let app: String
-        let start: Duration
-        let end: Duration
-        let outcome: Outcome
-        /// Whether WeChat no longer accepted the token when the read ended.
-        let isDead: Bool
-
-        var hasFailed: Bool { token == nil }
-
-        var token: String? {
-            guard case .token(let token) = outcome else { return nil }
-            return token
-        }
-    }
-
     /// Whether a node reported being the leader at one point in time.
     struct RoleSample {
         let time: Duration
@@ -40,21 +18,16 @@ package struct Recording: Sendable {
         let didIssueToken: Bool
     }
 
-    struct Note {
-        let time: Duration
-        let text: Localized
-    }
-
     /// How long the load ran.
     ///
     /// In-flight requests may finish after this.
     var length = Duration.zero
     /// The reads in order of completion.
-    var reads: [Read] = []
+    var reads: [TokenRead] = []
     var rolesByNode: [String: [RoleSample]] = [:]
     var gatewayCalls: [GatewayCall] = []
     var tokenCalls: [TokenCall] = []
-    var notes: [Note] = []
+    var notes: [DrillNote] = []
     /// The longest wait for a new leader, if the fault required one.
     var takeover: Duration?
     /// The number of pairs of rotating calls for one app that were in flight at the same time.
@@ -73,7 +46,7 @@ package struct Recording: Sendable {
 
     /// The longest period during which callers kept getting the same dead token.
     package var deadTime: Duration {
-        let deadReadsByToken = Dictionary(grouping: reads.filter(\.isDead), by: \.token)
+        let deadReadsByToken = Dictionary(grouping: reads.filter(\.isDead), by: \.tokenHash)
         var longest = Duration.zero
         for reads in deadReadsByToken.values {
             guard let first = reads.first, let last = reads.last else { continue }
@@ -107,18 +80,7 @@ package struct Recording: Sendable {
     }
 
     private func readViolations(maxDeadTime: Duration) -> [Localized] {
-        var violations: [Localized] = []
-        if reads.isEmpty {
-            violations.append(Localized(en: "nothing was read", zh: "没有发出任何读取"))
-        }
-        if case .failure(let reason) = reads.first(where: \.hasFailed)?.outcome {
-            violations.append(
-                Localized(
-                    en: "\(failedReads) of \(reads.count) reads failed, the first with \(verbatim: reason)",
-                    zh: "\(reads.count) 次读取中有 \(failedReads) 次失败，第一次的原因：\(verbatim: reason)"
-                )
-            )
-        }
+        var violations = reads.violations
         if deadTime > maxDeadTime {
             let time = deadTime.millisecondsText
             violations.append(Localized(en: "a dead token was served for \(time)", zh: "失效的 token 持续返回了 \(time)"))
@@ -150,9 +112,4 @@ package struct Recording: Sendable {
         }
         return violations
     }
-}
-
-extension Duration {
-    /// The duration as text, such as `1250 ms`.
-    var millisecondsText: String { "\(milliseconds) ms" }
 }

@@ -15,6 +15,7 @@ package final class ChildProcess: Sendable {
     /// Signals, with Linux's numbers as raw values.
     package enum Signal: Int32, Sendable {
         case hangUp = 1
+        case interrupt = 2
         case kill = 9
         case terminate = 15
         case resume = 18

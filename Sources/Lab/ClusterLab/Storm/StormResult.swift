@@ -1,4 +1,5 @@
 import Basics
+import Drills
 import FoundationEssentials
 import Localization
 
@@ -134,17 +135,14 @@ package struct StormResult: Sendable {
     private var timeline: [String] {
         var notes = recording.notes
         for read in recording.reads.filter(\.hasFailed).prefix(Self.maxExamples) {
-            notes.append(Recording.Note(time: read.end, text: Localized(verbatim: "! a read for \(read.app) failed")))
+            notes.append(DrillNote(time: read.end, text: Localized(verbatim: "! a read for \(read.app) failed")))
         }
-        var deadTokens: Set<String?> = []
-        for read in recording.reads where read.isDead && deadTokens.insert(read.token).inserted {
-            notes.append(Recording.Note(time: read.end, text: Localized(verbatim: "! a dead token for \(read.app)")))
+        var deadTokens: Set<Int?> = []
+        for read in recording.reads where read.isDead && deadTokens.insert(read.tokenHash).inserted {
+            notes.append(DrillNote(time: read.end, text: Localized(verbatim: "! a dead token for \(read.app)")))
         }
 
-        return notes.sorted { $0.time < $1.time }.map { note in
-            let tenths = note.time.milliseconds / 100
-            return "\(tenths / 10).\(tenths % 10)  \(note.text.text(in: .english))"
-        }
+        return notes.sorted { $0.time < $1.time }.map { $0.line(in: .english) }
     }
 
     private func indented(_ lines: [String]) -> String {

@@ -13,6 +13,7 @@ extension NodeSettings {
     /// `cluster` is nil for a single node.
     init(_ section: ConfigNode, cluster: ClusterSettings?) {
         let listenValue = section.key("listen", or: "WXKEEPER_LISTEN")
+        let publicValue = section.key("public", or: "WXKEEPER_PUBLIC")
         let authorities = section.key("peers-ca").certificateFile()
         let defaultDrain: Duration = cluster == nil ? .zero : .seconds(6)
 
@@ -21,7 +22,7 @@ extension NodeSettings {
         advertise = Self.advertise(in: section, listen: listen, cluster: cluster)
         drain = section.key("drain").duration(in: .zero ... .seconds(300)) ?? defaultDrain
         tls = section.key("tls").serverTLS(privateAuthorities: authorities?.certificates ?? [])
-        publicAddress = section.key("public").read(.listenAddress) { HostPort($0) }
+        publicAddress = publicValue.read(.listenAddress) { HostPort($0) }
         publicTLS = section.key("public-tls").serverTLS(privateAuthorities: [])
         peersCA = authorities?.path
         trustedProxies = section.key("trusted-proxies").networks()
@@ -29,11 +30,11 @@ extension NodeSettings {
         inboxSize = section.key("inbox-size").size(megabytes: 1...65_536) ?? Self.defaultInboxSize
         state = Self.state(in: section, isEssential: cluster == nil)
 
-        if !section.key("public").hasValue {
+        if !publicValue.hasValue {
             section.key("public-tls").forbid(requiring: "node.public")
         }
         if publicAddress?.port == listen.port {
-            section.key("public").reject(found: .duplicate(of: "node.listen"), allowed: .separatePort)
+            publicValue.reject(found: .duplicate(of: "node.listen"), allowed: .separatePort)
         }
 
         let acceptsPlaintext = section.key("plaintext", or: "WXKEEPER_PLAINTEXT").flag() ?? false

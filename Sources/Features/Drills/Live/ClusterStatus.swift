@@ -1,0 +1,108 @@
+package import Localization
+
+/// The parts of `GET /status` that a drill uses.
+///
+/// `StatusDocument` describes the fields. Importing it would link the whole server into the laboratory.
+package struct ClusterStatus: Decodable, Sendable {
+    struct Problem: Decodable {
+        var level: String
+        var summary: String
+    }
+
+    struct Peer: Decodable {
+        var name: String
+        var wechat: String
+        var version: String?
+        var configuration: String?
+    }
+
+    struct Credential: Decodable {
+        var appid: String
+        var type: String
+        var state: String
+        var version: UInt64
+        var fingerprint: String?
+        var cause: String?
+        var secondsLeft: Int32?
+    }
+
+    struct Listing: Decodable {
+        var pages: Int
+    }
+
+    /// Every token is served from the same table, so reading more apps would only add rows to the usage statistics.
+    private static let maxAppsToRead = 10
+
+    var problems: [Problem]
+    var leader: String?
+    var redis: String
+    var nodes: [Peer]
+    var nodesMissing: [Peer]
+    var apps: [Credential]
+    var listing: Listing
+    var clientApps: [String]?
+
+    /// The number of running nodes.
+    package var nodeCount: Int { nodes.count }
+
+    /// The number of pages in the list of apps.
+    package var pageCount: Int { listing.pages }
+
+    /// The summaries of the cluster's problems, in the request's language.
+    package var problemSummaries: [String] { problems.map(\.summary) }
+
+    /// Up to ten apps on this page that have a token, and that the key may read.
+    package var appsToRead: [String] {
+        let allowed = tokens.filter { clientApps?.contains($0.appid) ?? true }
+        return allowed.filter { $0.state != "missing" }.prefix(Self.maxAppsToRead).map(\.appid)
+    }
+
+    /// Why the leader should not step down now, or nothing if that is safe.
+    ///
+    /// The apps must be sorted by state, so that any unhealthy token is on this page. A warning that has no bearing on
+    /// a failover, such as a certificate that expires next week, is not an obstacle.
+    package var obstacles: [Localized] {
+        var obstacles = problems.filter { $0.level == "critical" }.map { Localized(verbatim: $0.summary) }
+        if redis == "unreachable" || redis == "rejecting" {
+            obstacles.append(Localized(en: "Redis is unavailable", zh: "Redis 不可用"))
+        } else if leader == nil {
+            obstacles.append(Localized(en: "there is no leader", zh: "当前没有 leader"))
+        }
+        if let app = tokens.first(where: { $0.state == "in-doubt" })?.appid {
+            obstacles.append(Localized(en: "the token of \(app) is in doubt", zh: "\(app) 的 token 待确认"))
+        } else if let app = tokens.first(where: { $0.state != "healthy" })?.appid {
+            obstacles.append(Localized(en: "the token of \(app) is not healthy", zh: "\(app) 的 token 状态异常"))
+        }
+        return obstacles + nodeObstacles
+    }
+
+    /// Leaves out tickets, and apps with `api: none`.
+    var tokens: [Credential] { apps.filter { $0.type != "ticket" && $0.type != "none" } }
+
+    private var nodeObstacles: [Localized] {
+        var obstacles = nodesMissing.map { node in
+            Localized(
+                en: "node \(node.name) is down; start it, or retire it with `wxkeeper node remove`",
+                zh: "节点 \(node.name) 不在线，请启动它；不再使用的话，用 wxkeeper node remove 移除"
+            )
+        }
+        for node in nodes where node.wechat != "healthy" {
+            obstacles.append(Localized(en: "node \(node.name) cannot reach WeChat", zh: "节点 \(node.name) 连不上微信"))
+        }
+        if Set(nodes.map(\.configuration)).count > 1 {
+            obstacles.append(Localized(en: "the nodes' apps or clients differ", zh: "各节点的应用或客户端不一致"))
+        }
+        if Set(nodes.map(\.version)).count > 1 {
+            obstacles.append(Localized(en: "the nodes' versions differ", zh: "各节点的版本不一致"))
+        }
+        if nodes.count < 2 {
+            obstacles.append(
+                Localized(
+                    en: "no other node can take over; to measure a single node, use --watch",
+                    zh: "没有其他节点可以接管；单节点请用 --watch 观测"
+                )
+            )
+        }
+        return obstacles
+    }
+}

@@ -1,0 +1,158 @@
+import Basics
+package import Localization
+
+/// The verdict of a drill on the operator's own cluster.
+package struct LiveResult: Sendable {
+    private struct Document: Encodable {
+        struct Event: Encodable {
+            let seconds: Double
+            let text: String
+        }
+
+        let drill: String
+        let passed: Bool
+        let seconds: Double
+        let reads: Int
+        let failed: Int
+        let takeovers: Int
+        let rotations: Int
+        let slowestReadSeconds: Double?
+        let takeoverSeconds: Double?
+        let violations: [String]
+        let warnings: [String]
+        let timeline: [Event]
+    }
+
+    /// Behind the supplied load balancers, a node that hangs delays a read by one second.
+    private static let slowRead = Duration.seconds(3)
+
+    private let name: String
+    private let recording: LiveRecording
+    private let end: Duration
+    let rotations: [RotationTracker.Rotation]
+
+    /// Judges a recording whose reads ended at `end`.
+    ///
+    /// To pass, it must also be confirmed since then.
+    package init(_ name: String, of recording: LiveRecording, endingAt end: Duration) {
+        self.name = name
+        self.recording = recording
+        self.end = end
+        rotations = recording.rotations.unplannedRotations(given: recording.reads)
+    }
+
+    package var hasPassed: Bool { violations.isEmpty }
+
+    /// The timeline, the table and the verdict.
+    package func text(in language: Language) -> String {
+        let table = DrillTable([.reads, .failed, .slowestRead, .needless, .takeovers, .newLeader], in: language)
+        let figures: [DrillTable.Column: String?] = [
+            .reads: String(recording.reads.count),
+            .failed: String(recording.failedReads),
+            .slowestRead: slowestRead?.millisecondsText,
+            .needless: String(rotations.count),
+            .takeovers: String(recording.lease.takeovers.count),
+            .newLeader: takeoverTime?.millisecondsText,
+        ]
+
+        var lines = [Localized(en: "Timeline", zh: "时间线").text(in: language)]
+        lines += recording.notes.map { $0.line(in: language) }
+        lines += ["", table.heading, table.row(name, figures: figures, violations: violations), ""]
+        lines += warnings.map { Localized(en: "Warning: \($0)", zh: "注意：\($0)").text(in: language) }
+        lines.append(verdict.text(in: language))
+        return lines.joined(separator: "\n")
+    }
+
+    /// The same as `text(in:)`, as one line of JSON.
+    package func json(in language: Language) -> String {
+        let document = Document(
+            drill: name,
+            passed: hasPassed,
+            seconds: end.inSeconds,
+            reads: recording.reads.count,
+            failed: recording.failedReads,
+            takeovers: recording.lease.takeovers.count,
+            rotations: rotations.count,
+            slowestReadSeconds: slowestRead?.inSeconds,
+            takeoverSeconds: takeoverTime?.inSeconds,
+            violations: violations.map { $0.text(in: language) },
+            warnings: warnings.map { $0.text(in: language) },
+            timeline: recording.notes.map {
+                Document.Event(seconds: $0.time.inSeconds, text: $0.text.text(in: language))
+            }
+        )
+        return String(utf8: JSON.encode(document, snakeCase: true))
+    }
+
+    private var slowestRead: Duration? { recording.reads.map { $0.end - $0.start }.max() }
+
+    private var takeoverTime: Duration? { recording.stepDownGap ?? recording.lease.takeovers.max() }
+
+    private var verdict: Localized {
+        guard hasPassed else { return Localized(en: "The drill FAILED.", zh: "演练未通过。") }
+        return Localized(
+            en: "The drill passed: no read failed, no token was replaced needlessly, and there is a leader.",
+            zh: "演练通过：读取全部成功，没有多余的 token 刷新，leader 正常。"
+        )
+    }
+
+    private var violations: [Localized] {
+        recording.reads.violations + rotationViolations + [recording.error, finalViolation].compactMap(\.self)
+    }
+
+    private var rotationViolations: [Localized] {
+        rotations.grouped(by: \.reason).map { group in
+            let first = group[0]
+            return Localized(
+                en: "unplanned rotations: \(group.count); \(first.reason). See `wxkeeper history \(first.app)`",
+                zh: "计划外刷新了 \(group.count) 次 token：\(first.reason)。详见 wxkeeper history \(first.app)"
+            )
+        }
+    }
+
+    private var finalViolation: Localized? {
+        if recording.isConfirmed(since: end) { return nil }
+        guard recording.statusSeenAt >= end else {
+            return Localized(
+                en:
+                    "/status failed at the end, so the cluster's state is unknown; check the load balancer and the nodes",
+                zh: "结束时 /status 请求失败，无法确认集群状态。请检查负载均衡和各节点"
+            )
+        }
+        return Localized(
+            en: "there was no leader at the end; check Redis, and run `wxkeeper status`",
+            zh: "结束时没有 leader。请检查 Redis，并执行 wxkeeper status"
+        )
+    }
+
+    /// Findings that do not fail the drill, but limit what it proves.
+    private var warnings: [Localized] {
+        var warnings: [Localized] = []
+        let isCluster = recording.initialStatus.nodeCount > 1
+        let servingNodes = Set(recording.reads.compactMap(\.servingNode))
+        if isCluster, servingNodes.count == 1, let node = servingNodes.first {
+            warnings.append(
+                Localized(
+                    en: "only node \(node) served reads; is --url the load balancer that your programs use?",
+                    zh: "只有节点 \(node) 处理了读取，请确认 --url 是业务程序使用的负载均衡地址"
+                )
+            )
+        }
+        if isCluster, recording.lease.takeovers.isEmpty {
+            warnings.append(Localized(en: "no takeover was seen", zh: "期间没有发生 leader 切换"))
+        }
+        if recording.failedReads == 0, let slowestRead, slowestRead > Self.slowRead {
+            warnings.append(
+                Localized(
+                    en: "a read took \(slowestRead); have the load balancer try another node after 1 s",
+                    zh: "最慢的读取用了 \(slowestRead)，请让负载均衡在 1 秒超时后换节点重试"
+                )
+            )
+        }
+        if recording.initialStatus.pageCount > 1 {
+            let count = recording.initialStatus.tokens.count
+            warnings.append(Localized(en: "only \(count) of the apps were watched", zh: "应用较多，只观测了其中 \(count) 个"))
+        }
+        return warnings
+    }
+}

@@ -1,0 +1,67 @@
+import Localization
+
+/// The progress and errors of `wxkeeper drill`.
+enum DrillPhrase {
+    // MARK: Before the drill
+
+    static func invalidLength(_ text: String) -> Localized {
+        Localized(
+            en: "--watch: found \(text); expected a duration from 1s to 1h, such as 2m",
+            zh: "--watch 的值 \(text) 无效：请填 1s 到 1h 之间的时长，例如 2m"
+        )
+    }
+
+    static func notStarted(_ obstacles: [Localized]) -> Localized {
+        let list = obstacles.map { "\n  - " + $0.translated }.joined()
+        return Localized(
+            en: "The drill did not start, because it needs a healthy cluster:\(verbatim: list)\nSee `wxkeeper status`.",
+            zh: "集群状态不满足要求，演练未开始：\(verbatim: list)\n详见 wxkeeper status。"
+        )
+    }
+
+    static let nothingToRead = Localized(
+        en: "none of this key's apps has a token to read; check `wxkeeper status` and the client's apps",
+        zh: "该密钥能访问的应用都没有可读取的 token，请查看 wxkeeper status，并核对客户端的 apps"
+    )
+
+    static func forwardingWorks(from count: Int, of total: Int) -> Localized {
+        Localized(
+            en: "Forwarding works, checked from \(count) of \(total) nodes.",
+            zh: "节点间转发正常（共 \(total) 个节点，已从 \(count) 个发起检查）。"
+        )
+    }
+
+    // MARK: During the drill
+
+    static func reading(perSecond rate: Int, appCount: Int) -> Localized {
+        Localized(
+            en:
+                "Reading \(rate) tokens a second (apps: \(appCount)), on keep-alive and new connections, without retries.",
+            zh: "每秒读取 \(rate) 次 token（\(appCount) 个应用），长连接和短连接各半，失败不重试。"
+        )
+    }
+
+    static func watching(for length: Duration) -> Localized {
+        Localized(
+            en: "Watching for \(length). Cause your fault now, and press Ctrl-C to finish early.",
+            zh: "将观测 \(length)，现在可以制造故障了。按 Ctrl-C 可提前结束。"
+        )
+    }
+
+    static func progress(reads: Int, failed: Int) -> Localized {
+        Localized(en: "\(reads) reads, \(failed) failed", zh: "已读取 \(reads) 次，失败 \(failed) 次")
+    }
+
+    static let steppingDown = Localized(en: "asked the leader to step down", zh: "请求切换 leader")
+
+    static let stepDownSkipped = Localized(
+        en: "the step-down was skipped, because reads were already failing",
+        zh: "切换前就有读取失败，因此没有切换 leader"
+    )
+
+    static func stepDownFailed(_ reason: String) -> Localized {
+        Localized(en: "the step-down failed: \(verbatim: reason)", zh: "切换 leader 失败：\(verbatim: reason)")
+    }
+
+    static let interrupted = Localized(en: "the drill was interrupted before it finished", zh: "演练被中断，没有做完")
+}
