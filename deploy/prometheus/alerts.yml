@@ -102,6 +102,14 @@ groups:
             Redis password.
           runbook: docs/operating.md#alarms
 
+      - alert: WxkeeperSecretRotation
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="secret-rotation"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The rotation of cluster.secret cannot proceed
+          description: A node lacks the new secret or cannot re-encrypt its data. See the console for details.
+          runbook: docs/operating.md#the-cluster-secret
+
       - alert: WxkeeperLateWrite
         expr: sum by (namespace, job) (increase(wxkeeper_late_writes_total[15m])) > 0
         labels: { severity: warning }

@@ -143,15 +143,15 @@ package actor SecretRotator {
         node.announce(use)
 
         let state = node.state
-        var alarms: [Alarm] = []
+        var problems: [Message] = []
         let lacking = use.membersLackingPrimary(among: state.peers)
         if !lacking.isEmpty {
-            alarms.append(Alarm(.secretSwappedEarly(on: state.me.name, lacking: lacking)))
+            problems.append(.secretSwappedEarly(on: state.me.name, lacking: lacking))
         }
         if let sweepError {
-            alarms.append(Alarm(.reencryptionFailing(on: state.me.name, because: sweepError)))
+            problems.append(.reencryptionFailing(on: state.me.name, because: sweepError))
         }
-        node.alarmBoard.set(alarms, from: "secrets")
+        node.alarmBoard.set(problems.map { Alarm($0, kind: "secret-rotation", name: $0.code) }, from: "secrets")
     }
 }
 
