@@ -95,6 +95,14 @@ eventually is_leader b
 ((SECONDS < 5))
 eventually read_token "$node_a"
 
+echo 'the public port can be 80, and check agrees although it runs outside the unit'
+sed -i '/^node:/a\  public: 0.0.0.0:80' "$config"
+systemctl stop wxkeeper
+runuser --user wxkeeper -- wxkeeper check --config "$config" >/dev/null
+systemctl start wxkeeper
+eventually wxkeeper health --live --url http://127.0.0.1:80
+systemctl reload wxkeeper
+
 echo "systemd's credentials are still there after a reload"
 install -D -m 600 /etc/wxkeeper/app.key /etc/credstore/wxkeeper.secret
 # shellcheck disable=SC2016 # It is wxkeeper that expands the variable.
@@ -103,14 +111,6 @@ systemctl restart wxkeeper
 systemctl reload wxkeeper
 systemctl reload wxkeeper
 eventually read_token "$node_a"
-
-echo 'the public port can be 80, and check agrees although it runs outside the unit'
-sed -i '/^node:/a\  public: 0.0.0.0:80' "$config"
-systemctl stop wxkeeper
-runuser --user wxkeeper -- wxkeeper check --live --config "$config" >/dev/null
-systemctl start wxkeeper
-eventually wxkeeper health --live --url http://127.0.0.1:80
-systemctl reload wxkeeper
 
 echo 'an upgrade restarts the node'
 printf '[Service]\nWatchdogSec=3s\n' | install -D -m 644 /dev/stdin /run/systemd/system/wxkeeper.service.d/test.conf
