@@ -70,7 +70,9 @@ struct DrillCommand: AsyncParsableCommand {
             throw ValidationError("the 'storm' drill cannot be combined with other drills, --report or --with")
         }
         if !isStorm, storm.isAnySet {
-            throw ValidationError("--seed, --duration, --sentinel and --logs apply only to the 'storm' drill")
+            throw ValidationError(
+                "--seed, --duration, --sentinel, --redis-cluster and --logs apply only to the 'storm' drill"
+            )
         }
     }
 

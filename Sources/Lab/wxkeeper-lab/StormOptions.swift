@@ -18,15 +18,29 @@ struct StormOptions: ParsableArguments {
     @Flag(help: "Run Redis under Sentinel, and add failovers.")
     var sentinel = false
 
+    @Flag(help: "Run a Redis Cluster, and add failovers and resharding. Takes at least three rounds.")
+    var redisCluster = false
+
     @Option(
         help: ArgumentHelp("The directory in which to save the nodes' logs, as storm-SEED.log.", valueName: "directory")
     )
     var logs: String?
 
-    var isAnySet: Bool { seed != nil || duration != nil || sentinel || logs != nil }
+    var isAnySet: Bool { seed != nil || duration != nil || redis != .single || logs != nil }
+
+    private var redis: RedisTopology {
+        if redisCluster { return .cluster }
+        return sentinel ? .sentinel : .single
+    }
+
+    func validate() throws {
+        if sentinel, redisCluster {
+            throw ValidationError("use either --sentinel or --redis-cluster")
+        }
+    }
 
     func drill(seed: UInt64, options: Drill.Options) -> StormDrill {
-        StormDrill(seed: seed, duration: duration ?? Self.defaultDuration, hasSentinel: sentinel, options: options)
+        StormDrill(seed: seed, duration: duration ?? Self.defaultDuration, redis: redis, options: options)
     }
 
     /// Call this first, so that a bad path fails immediately rather than after the storm.

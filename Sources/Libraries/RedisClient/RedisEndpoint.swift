@@ -15,6 +15,8 @@ package struct RedisEndpoint: Sendable, Hashable {
     package var database: Int
     /// Nil means plain TCP.
     package var tls: TLSClientSettings?
+    /// Whether we expect a Redis Cluster here, so that a redirection means an outage rather than a wrong URL.
+    var isClusterServer = false
 
     package init(
         host: String,

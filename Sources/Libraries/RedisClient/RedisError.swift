@@ -43,4 +43,17 @@ package indirect enum RedisError: Error, Equatable, Sendable {
     /// The last sentinel that failed replied with an error, which usually means wrong credentials or a wrong port.
     case rejectedBySentinels
     case unknownMaster(name: String)
+
+    // MARK: Redis Cluster errors
+
+    /// No server responded to `CLUSTER SLOTS`.
+    ///
+    /// `cause` is the first error received.
+    case noClusterServer(cause: RedisError)
+    /// `MOVED`: the slot has another master.
+    case slotMoved
+    /// `ASK` or `TRYAGAIN`: the slot's keys are on their way to another master.
+    case slotMigrating
+    /// `CLUSTERDOWN`, or the slot has no master.
+    case clusterDown
 }

@@ -1,7 +1,7 @@
 package import Certificates
 import Threads
 
-/// Tracks a Redis master across failovers and DNS changes.
+/// Tracks a Redis master across failovers, resharding and DNS changes.
 ///
 /// This is the library's entry point. Connections are opened lazily.
 package struct RedisMaster: Sendable {
@@ -9,14 +9,18 @@ package struct RedisMaster: Sendable {
 
     /// The link that decides which server we talk to.
     package let mainLink: RedisLink
+    package let route: RedisRoute
+    /// A key that is never written.
+    package let probeKey: String
 
     private let connector: RedisConnector
     private let sentinels: Sentinels?
-    private let probeKey: String
+    private let slotLocator: SlotLocator?
 
     /// - Parameters:
     ///   - route: How to find the server.
-    ///   - probeKey: An unused key. Side links delete it to find out whether they have reached a replica.
+    ///   - probeKey: An unused key. Side links delete it to find out whether they have reached a replica. In a Redis
+    ///     Cluster, it also selects the slot.
     ///   - lookup: Resolves host names.
     ///   - onOutOfMemory: Called whenever the server rejects a command on any link with `OOM`.
     package init(
@@ -25,21 +29,27 @@ package struct RedisMaster: Sendable {
         lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup,
         onOutOfMemory: @escaping @Sendable () -> Void = {}
     ) {
+        self.route = route
         self.probeKey = probeKey
         connector = RedisConnector(tls: route.tls, lookup: lookup, onOutOfMemory: onOutOfMemory)
 
         switch route {
         case .address(let server):
             sentinels = nil
+            slotLocator = nil
             mainLink = RedisLink(to: .server(server), connector: connector)
         case .sentinel(let name, let endpoints, let server):
             let sentinels = Sentinels(endpoints, masterName: name, server: server, connector: connector)
             self.sentinels = sentinels
+            slotLocator = nil
             mainLink = RedisLink(to: .master(of: sentinels), connector: connector)
+        case .cluster(let seeds):
+            let locator = SlotLocator(seeds: seeds, probeKey: probeKey, connector: connector)
+            sentinels = nil
+            slotLocator = locator
+            mainLink = RedisLink(to: .slotMaster(locator), connector: connector)
         }
     }
-
-    package var hasSentinels: Bool { sentinels != nil }
 
     /// Creates another link to the same server as `mainLink`, for slow or blocking commands.
     ///
@@ -61,9 +71,17 @@ package struct RedisMaster: Sendable {
     /// A former master may keep responding, so we cannot rely on errors to detect a failover.
     ///
     /// - Parameters:
-    ///   - lookupPeriod: How often the server's host name is resolved again.
+    ///   - lookupPeriod: How often the server's host name is resolved again, or a cluster's servers are listed again.
     ///   - onFailover: Called when the sentinels report a master other than the one we are connected to.
     package func follow(lookupPeriod: Duration, onFailover: @escaping @Sendable () -> Void) async {
+        if let slotLocator {
+            // A cluster does report failovers with errors, so we only need to keep its list of servers up to date.
+            while await Task.pause(for: lookupPeriod) {
+                _ = try? await slotLocator.master()
+            }
+            return
+        }
+
         await withDiscardingTaskGroup { group in
             group.addTask(executorPreference: RedisActor.thread) { await followHostName(every: lookupPeriod) }
             group.addTask(executorPreference: RedisActor.thread) { await followSentinels(onFailover: onFailover) }

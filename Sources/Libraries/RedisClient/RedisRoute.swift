@@ -8,12 +8,27 @@ package enum RedisRoute: Equatable, Sendable, CustomStringConvertible {
     ///
     /// We never connect to `server`'s own address. It does appear in `endpoints`, so set it to a sentinel's address.
     case sentinel(master: String, sentinels: [RedisEndpoint], server: RedisEndpoint)
+    /// The master of one slot in a Redis Cluster.
+    ///
+    /// There must be at least one seed, and all must have the same credentials.
+    case cluster(seeds: [RedisEndpoint])
 
-    /// The server, followed by any sentinels.
+    /// Whether this is a route to a Redis Cluster, where only the keys of one slot can be used.
+    package var isCluster: Bool {
+        if case .cluster = self { true } else { false }
+    }
+
+    /// Whether we follow failovers ourselves, rather than relying on whatever is behind a fixed address.
+    package var discoversMaster: Bool {
+        if case .address = self { false } else { true }
+    }
+
+    /// The server followed by any sentinels, or the seeds.
     package var endpoints: [RedisEndpoint] {
         switch self {
         case .address(let server): [server]
         case .sentinel(_, let sentinels, let server): [server] + sentinels
+        case .cluster(let seeds): seeds
         }
     }
 
@@ -21,6 +36,7 @@ package enum RedisRoute: Equatable, Sendable, CustomStringConvertible {
     package var tls: TLSClientSettings? {
         switch self {
         case .address(let server), .sentinel(_, _, let server): server.tls
+        case .cluster(let seeds): seeds[0].tls
         }
     }
 
@@ -32,6 +48,8 @@ package enum RedisRoute: Equatable, Sendable, CustomStringConvertible {
         case .sentinel(let master, let sentinels, _):
             let addresses = sentinels.map(\.address).joined(separator: ",")
             return "\(master) by \(addresses)"
+        case .cluster(let seeds):
+            return "Redis Cluster " + seeds.map(\.address).joined(separator: ",")
         }
     }
 }

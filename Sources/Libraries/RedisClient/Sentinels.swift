@@ -109,7 +109,7 @@
         let replies = try await sentinel.pipeline(commands, before: .now + RedisConnection.timeout)
 
         let master = try endpoint(fromAddress: replies[1].get())
-        let epoch = try Self.epoch(fromState: replies[0].get())
+        let epoch = try Int(replies[0].get()[field: "config-epoch"].text) ?? 0
         return Vote(master: master, epoch: epoch)
     }
 
@@ -124,11 +124,5 @@
         master.host = host
         master.port = Int(port)
         return master
-    }
-
-    /// Finds the epoch in a list of alternating names and values, or returns zero if it is missing.
-    private static func epoch(fromState reply: RedisReply) -> Int {
-        guard let nameIndex = reply.elements.firstIndex(of: .string("config-epoch")) else { return 0 }
-        return Int(reply[nameIndex + 1].text) ?? 0
     }
 }

@@ -59,6 +59,8 @@ extension ClusterSettings {
         switch redis {
         case .address(let server):
             copy.redis = .address(server.withoutCertificates)
+        case .cluster(let seeds):
+            copy.redis = .cluster(seeds: seeds.map(\.withoutCertificates))
         case .sentinel(let master, let sentinels, let server):
             copy.redis = .sentinel(
                 master: master,

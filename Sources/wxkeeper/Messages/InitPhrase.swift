@@ -34,8 +34,14 @@ package enum InitPhrase {
 
     package static let redisPrompt = Localized(en: "Redis URL (empty for a single node)", zh: "Redis URL（单节点直接回车）")
     package static let redisRule = Localized(
-        en: "use redis://[user:password@]host[:port][/db]; percent-encode the password, and set any ${NAME} first",
-        zh: "格式为 redis://[用户:密码@]主机[:端口][/库]；密码要做 URL 编码，${NAME} 要先设置"
+        en: """
+            use redis://[user:password@]host[:port][/db], redis+sentinel://a,b,c/MASTER or redis+cluster://a,b,c; \
+            percent-encode the password, and set any ${NAME} first
+            """,
+        zh: """
+            格式为 redis://[用户:密码@]主机[:端口][/库]、redis+sentinel://a,b,c/主节点名 或 redis+cluster://a,b,c；\
+            密码要做 URL 编码，${NAME} 要先设置
+            """
     )
 
     package static let listenPrompt = Localized(en: "Address of this node", zh: "本节点的地址")

@@ -64,6 +64,10 @@ struct LiveCheck {
         for warning in redis.warnings {
             Terminal.warn(warning.sentence(in: .user))
         }
+        let hasClassicApps = configuration.apps.contains { $0.tokenType == .classic }
+        if hasClassicApps, !redis.canRotateTokens {
+            throw StoreError.rejected(.redis(.notReplicated))
+        }
         await checkFeatures(in: cluster)
 
         let conflict = CheckPhrase.otherSecret(cluster: cluster.name)

@@ -1,6 +1,7 @@
 import Basics
 import Foundation
 import KeeperCore
+import Localization
 import RedisClient
 import TestSupport
 import Testing
@@ -57,7 +58,7 @@ extension StoreTests {
         }
 
         @Test func `the documented ACL allows every command that the scripts call`() throws {
-            let acl = try documentedACL(for: "keeper")
+            let acl = try documentedACL(for: "keeper").map { rule in String(rule.prefix { $0 != "|" }) }
             for match in ScriptCall.script.source.matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
                 #expect(acl.contains("+" + match.command.lowercased()))
             }
@@ -101,6 +102,29 @@ extension StoreTests {
                 try await eventually("the second warning") { log.lines.joined().contains("allkeys-lru; set") }
 
                 #expect(log.lines.count == 3, "one connection and two warnings")
+            }
+        }
+
+        @Test(.enabled(if: (try? Program.find("nutcracker")) != nil, "twemproxy (nutcracker) is not installed"))
+        func `an inspection passes behind twemproxy`() async throws {
+            try await Sandbox.with { sandbox in
+                let server = try await RedisServer(in: sandbox)
+                let proxy = RedisEndpoint(host: "127.0.0.1", port: try sandbox.port())
+                let pool = """
+                    pool:
+                      listen: \(proxy.address)
+                      redis: true
+                      servers:
+                        - \(server.endpoint.address):1
+                    """
+                let file = try sandbox.write(pool, to: "proxy.yaml")
+                let statistics = ["--stats-addr", "127.0.0.1", "--stats-port", "\(try sandbox.port())"]
+                try await sandbox.start("nutcracker", ["--conf-file", file, "--output", "/dev/null"] + statistics)
+                try await eventually("the proxy listens") {
+                    (try? await RedisConnector(tls: nil).connect(to: proxy).close()) != nil
+                }
+
+                #expect(try await inspect(proxy).warnings.map(\.code) == ["redis-no-subscribe"])
             }
         }
 

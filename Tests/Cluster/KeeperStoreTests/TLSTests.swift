@@ -101,6 +101,57 @@ extension StoreTests {
             }
         }
 
+        @Test(arguments: [("redis.example", true), ("shard.example", true), ("other.example", false)])
+        func `a cluster's master may have a seed's name or its announced name`(
+            name: String,
+            isAccepted: Bool
+        ) async throws {
+            try await Sandbox.with { sandbox in
+                let authority = try await Certificate.make(in: sandbox)
+                func start(_ name: String, as file: String) async throws -> (server: RedisServer, port: Int, bus: Int) {
+                    let certificate = try await Certificate.make(
+                        for: "DNS:\(name)",
+                        in: sandbox,
+                        as: file,
+                        by: authority
+                    )
+                    let port = try sandbox.port()
+                    let bus = try sandbox.port()
+                    let settings = """
+                        cluster-enabled yes
+                        cluster-config-file \(file).conf
+                        cluster-port \(bus)
+                        cluster-announce-hostname shard.example
+                        tls-cluster yes
+                        tls-port \(port)
+                        tls-auth-clients no
+                        tls-cert-file \(certificate.path)
+                        tls-key-file \(certificate.keyPath)
+                        tls-ca-cert-file \(authority.path)
+                        """
+                    return (try await RedisServer(settings: [settings], in: sandbox), port, bus)
+                }
+                let seed = try await start("redis.example", as: "seed")
+                let master = try await start(name, as: "master")
+                try await master.server.runChecked("CLUSTER ADDSLOTSRANGE 0 16383")
+                try await seed.server.runChecked("CLUSTER MEET 127.0.0.1 \(master.port) \(master.bus)")
+                try await eventually("the cluster is up") {
+                    let slots = try await seed.server.run("CLUSTER", "SLOTS")
+                    let info = try await master.server.run("CLUSTER", "INFO")
+                    return slots.contains("shard.example") && info.contains("cluster_state:ok")
+                }
+
+                let identity = try TLSIdentity(reading: .init(certificate: authority.path, key: authority.keyPath))
+                let tls = TLSClientSettings(authorities: identity.chain)
+                let route = RedisRoute.cluster(seeds: [RedisEndpoint(host: "redis.example", port: seed.port, tls: tls)])
+                let loopback: RedisConnector.Lookup = { _ in ["127.0.0.1"] }
+                try await withStore(route, lookup: loopback) { store in
+                    let history = try? await store.history(.terms, limit: 1, before: .soon)
+                    #expect((history != nil) == isAccepted)
+                }
+            }
+        }
+
         @Test func `sentinels are verified too, and use reloaded CA certificates`() async throws {
             try await TLSServer.run { server in
                 let sentinel = try await server.startSentinel(masterName: "main")

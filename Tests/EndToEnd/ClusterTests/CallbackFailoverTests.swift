@@ -22,7 +22,7 @@ import WeChatSimulator
 
     @Test func acknowledgedEventsSurviveLeaderRedisAndSubscriberFailures() async throws {
         try await withLoad {
-            $0.hasSentinel = true
+            $0.redis = .sentinel
         } do: { cluster, load in
             try await push(
                 load,
@@ -38,7 +38,7 @@ import WeChatSimulator
     /// The old master briefly keeps accepting writes, and a replica keeps acknowledging them.
     @Test func noEventIsLostInAManualRedisFailover() async throws {
         try await withLoad {
-            $0.hasSentinel = true
+            $0.redis = .sentinel
         } do: { cluster, load in
             try await push(
                 load,

@@ -50,8 +50,18 @@ import Testing
         #expect(faults.filter { !actions.contains(.redis($0)) } == [])
     }
 
+    @Test func theShortestStormOnRedisClusterKillsMastersAndReshards() {
+        var schedule = StormSchedule(seed: 1, redis: .cluster)
+        var actions: [StormSchedule.Action] = []
+        while schedule.hasRequiredRounds {
+            actions += schedule.nextRound().map(\.action)
+        }
+        #expect(actions.count { $0 == .redis(.killMaster) } == 2)
+        #expect(actions.contains(.redis(.finishResharding)))
+    }
+
     private func rounds(seed: UInt64, count: Int = 10) -> [[StormSchedule.Step]] {
-        var schedule = StormSchedule(seed: seed, hasSentinel: true)
+        var schedule = StormSchedule(seed: seed, redis: .sentinel)
         return (0..<count).map { _ in schedule.nextRound() }
     }
 }

@@ -117,7 +117,7 @@ import WeChatSimulator
     @Test(arguments: [
         ("ERR This Redis command is not allowed from script", "including in Lua scripts"),
         ("ERR command 'TIME' not support for your account", "needs (TIME)"),
-        ("ERR bad lua script for redis cluster", "single server or Sentinel"),
+        ("ERR bad lua script for redis cluster", "redis+cluster://"),
         ("ERR 4711: ask the vendor", "must allow Lua scripts"),
     ])
     func liveCheckShowsTheErrorFromAManagedRedis(reply: String, advice: String) async throws {

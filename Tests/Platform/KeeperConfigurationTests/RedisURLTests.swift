@@ -20,6 +20,15 @@ import Testing
         #expect(endpoint == expected)
     }
 
+    @Test func `all seeds of a cluster share the login`() throws {
+        let route = try read(cluster("rediss+cluster://u:p@a,[::1]:7")).cluster?.redis
+
+        guard case .cluster(let seeds) = route else { throw LabError("expected a cluster") }
+        #expect(seeds.map(\.address) == ["a:6379", "[::1]:7"])
+        #expect(seeds[1].password == Secret("p"))
+        #expect(seeds[1].tls != nil)
+    }
+
     @Test func `sentinels have their own credentials`() throws {
         let yaml = cluster("rediss+sentinel://:p@a,b:1/main/2", "sentinel: { password: { value: q } }")
 
@@ -37,8 +46,8 @@ import Testing
     @Test(arguments: [
         ("unix:///run/redis.sock", "unix socket"),
         ("/run/redis.sock", "unix socket"),
-        ("redis://a,b", "Redis Cluster"),
-        ("redis+cluster://a", "Redis Cluster"),
+        ("redis://a,b", "redis+cluster://"),
+        ("redis+cluster://a/1", "only database 0"),
         ("redis://h?ssl=true", "other than ?db="),
         ("redis://h/1?db=2", "database"),
         ("redis://:a/b@h", "%2F"),

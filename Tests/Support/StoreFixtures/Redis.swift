@@ -48,13 +48,21 @@ func withRedis(
 ///
 /// - Throws: The same `StoreError` a running node would report.
 func inspect(_ endpoint: RedisEndpoint, hasMirrors: Bool = false) async throws -> RedisInspection {
+    try await inspect(.address(endpoint), hasMirrors: hasMirrors)
+}
+
+func inspect(
+    _ route: RedisRoute,
+    hasMirrors: Bool = false,
+    timeout: Duration = .seconds(20)
+) async throws -> RedisInspection {
     do {
         return try await RedisInspection(
             cluster: "test",
-            route: .address(endpoint),
+            route: route,
             keyring: Keyring(secret),
             hasMirrors: hasMirrors,
-            timeout: .seconds(20)
+            timeout: timeout
         )
     } catch let failure {
         throw failure.error

@@ -25,9 +25,10 @@
 /// is a compare-and-set on the record's version, and never closes a call or clears the doubt flag.
 ///
 /// The rules assume that W is long enough, that no other Redis client removes an open call from a record, and that two
-/// Redis masters never both confirm announcements. With Sentinel, an old master stops confirming them once it has lost
-/// its replicas. Rules 3 and 4 use the longest W that this node has seen. That can be too short if it started just
-/// after Redis lost its data, since it cannot know that a dead or unreachable node had a longer `wechat.timeout`.
+/// Redis masters never both confirm announcements. With Sentinel or Redis Cluster, an old master stops confirming them
+/// once it has lost its replicas. Rules 3 and 4 use the longest W that this node has seen. That can be too short if it
+/// started just after Redis lost its data, since it cannot know that a dead or unreachable node had a longer
+/// `wechat.timeout`.
 ///
 /// W allows for a 250 ms freeze between the last deadline check and the send. After a longer one, two calls can overlap
 /// at WeChat. Rule 5 still protects the record and marks it as in doubt, so the leader fetches again. If the late node

@@ -31,6 +31,13 @@ package indirect enum ConnectionFailure: Hashable, Codable, Sendable {
     case rejectedBySentinels
     case unknownMaster(name: String)
 
+    /// No server of a Redis Cluster responded.
+    case noClusterServer(cause: StoreError)
+    /// Our slot in a Redis Cluster has a new master, which we have not found yet.
+    case slotMoved
+    case slotMigrating
+    case clusterDown
+
     /// Any other system or library error.
     case systemError(Excerpt)
 }

@@ -32,7 +32,12 @@ package enum StoreRejection: Hashable, Codable, Sendable {
         /// `DENIED`.
         case protectedMode
         case unknownDatabase
+        /// The server is part of a Redis Cluster, but the URL does not say so.
         case clusterMode
+        /// The URL is for a Redis Cluster, but the server is not part of one.
+        case notClusterMode
+        /// A run-time app still has `publish` from before a move to Redis Cluster.
+        case mirrorsInCluster
         case tooOld
         /// A command is disabled, renamed or unknown, which is common with managed Redis services.
         case commandUnavailable

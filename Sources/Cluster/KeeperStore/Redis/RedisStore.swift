@@ -8,7 +8,7 @@ import Threads
 
 /// The Redis-backed store that a cluster uses.
 ///
-/// It runs `scripts.lua` on a single server, either at a fixed address or discovered through Sentinel.
+/// It runs `scripts.lua` on a single server, at a fixed address or discovered through Sentinel or Redis Cluster.
 ///
 /// `ScriptRunner` executes the commands. This type runs the background tasks and converts errors to `StoreError`s,
 /// which are safe to show.
@@ -130,6 +130,13 @@ package final class RedisStore: Store {
     }
 
     package func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError) {
+        if runner.master.route.isCluster {
+            // Mirrors would be in other slots. None was ever written, so there is nothing to delete either.
+            let hasWrites = !mirrors.flatMap(MirrorEntry.all).isEmpty
+            if hasWrites { throw .rejected(.redis(.mirrorsInCluster)) }
+            return
+        }
+
         do {
             try await runner.mirror(mirrors, before: deadline)
         } catch {

@@ -17,7 +17,7 @@ final class ScriptRunner: Sendable {
     let backgroundLink: RedisLink
 
     private let subscriptionLink: RedisLink
-    /// Nil if Sentinel is not used.
+    /// Nil if Redis has a fixed address.
     private let replicaWait: ReplicaWait?
     private let logger: TopicLogger
     private let hasMirrored = Atomic(false)
@@ -35,7 +35,7 @@ final class ScriptRunner: Sendable {
         self.logger = logger
         backgroundLink = master.makeSideLink()
         subscriptionLink = master.makeSideLink()
-        replicaWait = master.hasSentinels ? ReplicaWait(link: master.makeSideLink()) : nil
+        replicaWait = route.discoversMaster ? ReplicaWait(link: master.makeSideLink()) : nil
     }
 
     /// Closes all connections permanently.
@@ -74,7 +74,7 @@ final class ScriptRunner: Sendable {
 
     /// Whether a replica acknowledged the open call in time.
     ///
-    /// Without Sentinel no replica is needed, and this is always true. It does not throw, because the call is open
+    /// At a fixed address no replica is needed, and this is always true. It does not throw, because the call is open
     /// either way, and the node has to know that in order to close it.
     private func replicate(_ begin: StoreCommand.Begin, before deadline: ContinuousClock.Instant) async -> Bool {
         guard let replicaWait else { return true }
@@ -184,9 +184,16 @@ final class ScriptRunner: Sendable {
     ///
     /// It is empty if the command is denied.
     func serverInfo(section: String? = nil) async throws(RedisError) -> ServerInfo {
+        let sections = [section].compactMap(\.self)
+
+        // Try a script first. A proxy routes it to the server that has our keys, whereas a plain `INFO` makes
+        // twemproxy close the connection.
+        let deadline = ContinuousClock.now + RedisConnection.timeout
+        let text = try await runInBackground(scripts.info(sections: sections), before: deadline).result.text
+        if !text.isEmpty { return ServerInfo(text) }
+
         do {
-            let connection = try await backgroundLink.connection()
-            let reply = try await connection.send(["INFO", section].compactMap(\.self))
+            let reply = try await backgroundLink.connection().send(["INFO"] + sections)
             return ServerInfo(reply.text)
         } catch {
             guard error.isDenial else { throw error }

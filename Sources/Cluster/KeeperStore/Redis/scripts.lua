@@ -358,12 +358,30 @@ function scripts.appendToRegistry(seenLength, seenMark, isReplacing, ...)
   return 1
 end
 
--- Every reply identifies the server that ran the script, so a proxy cannot hide a failover (rule 4).
-local function info(section, field)
-  local text = redis.pcall('INFO', section)
-  local start = type(text) == 'string' and text:find(field, 1, true)
-  return start and text:match('^%x+', start + #field) or ''
+-- The server ---------------------------------------------------------------------------------------------------------
+
+-- Returns the output of INFO, or '' if it is denied.
+function scripts.info(...)
+  local text = redis.pcall('INFO', ...)
+  return type(text) == 'string' and text or ''
 end
 
+-- Returns the hex digits after a field's name, or '' if the field is missing or `text` is an error.
+local function field(text, name)
+  local start = type(text) == 'string' and text:find(name, 1, true)
+  return start and text:match('^%x+', start + #name) or ''
+end
+
+-- In a Redis Cluster, our slot can move away, lose writes, and return to a server whose ids have not changed. The
+-- server's epoch does change then, so it is part of the id.
+local function replicationID()
+  local id = field(scripts.info('replication'), 'master_replid:')
+  if field(scripts.info('cluster'), 'cluster_enabled:') ~= '1' then return id end
+  local epoch = field(redis.pcall('CLUSTER', 'INFO'), 'cluster_my_epoch:')
+  if epoch == '' then return '' end
+  return id .. ' ' .. epoch
+end
+
+-- Every reply identifies the server that ran the script, so a proxy cannot hide a failover (rule 4).
 local result = scripts[scriptName](unpack(ARGV, 3))
-return { now, info('server', 'run_id:'), info('replication', 'master_replid:'), result }
+return { now, field(scripts.info('server'), 'run_id:'), replicationID(), result }

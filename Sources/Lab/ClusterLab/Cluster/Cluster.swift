@@ -9,9 +9,10 @@ package struct Cluster: Sendable {
     package let wechat: SimulatorServer
     /// The certificate that all servers present and all clients trust, if the plan uses TLS.
     package let certificate: Certificate?
-    /// The Redis server, or the initial master if the plan uses Sentinel.
+    /// The Redis server, or the initial master if the plan uses Sentinel or Redis Cluster.
     package let redis: RedisServer
     package let sentinel: SentinelSet?
+    package let redisCluster: RedisCluster?
     package private(set) var nodes: [LabNode] = []
     /// A client for each balancer, in the plan's order.
     package private(set) var fronts: [LabClient] = []
@@ -164,9 +165,10 @@ package struct Cluster: Sendable {
         self.certificate = certificate
 
         let redisPort = try plan.reservePort(for: .redis, in: sandbox)
-        sentinel = plan.hasSentinel ? try await SentinelSet(replicas: 2, in: sandbox) : nil
-        if let sentinel {
-            redis = sentinel.servers[0]
+        sentinel = plan.redis == .sentinel ? try await SentinelSet(replicas: 2, in: sandbox) : nil
+        redisCluster = plan.redis == .cluster ? try await RedisCluster(slotOf: "{lab}", in: sandbox) : nil
+        if let servers = sentinel?.servers ?? redisCluster?.servers {
+            redis = servers[0]
         } else if let certificate {
             // The nodes use the TLS port, while `RedisServer.run` uses a separate plaintext port.
             let tlsSettings = [
@@ -208,7 +210,7 @@ package struct Cluster: Sendable {
         let addresses = ClusterPlan.NodeAddresses(
             port: http.port,
             advertisedURL: "\(httpBase):\(relays[.peers]?.port ?? http.port)",
-            redisURL: sentinel?.url ?? "\(redisBase):\(relays[.redis]?.port ?? redisPort)",
+            redisURL: sentinel?.url ?? redisCluster?.url ?? "\(redisBase):\(relays[.redis]?.port ?? redisPort)",
             wechatURL: "\(httpBase):\(relays[.wechat]?.port ?? wechat.port)"
         )
 

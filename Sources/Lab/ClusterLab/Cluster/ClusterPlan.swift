@@ -43,10 +43,10 @@ package struct ClusterPlan: Sendable {
 
     // MARK: Redis
 
-    package var hasSentinel = false
+    package var redis = RedisTopology.single
     /// Extra lines for the Redis configuration file.
     ///
-    /// Ignored if `hasSentinel` is true.
+    /// Only a single server uses them.
     package var redisSettings: [String] = []
 
     // MARK: The simulated WeChat
@@ -60,11 +60,11 @@ package struct ClusterPlan: Sendable {
 
     // MARK: The network
 
-    /// Whether to use TLS for the balancers, the nodes, WeChat and (without Sentinel) Redis.
+    /// Whether to use TLS for the balancers, the nodes, WeChat and a single Redis server.
     package var hasTLS = false
     /// Whether to put relays between each node and Redis, WeChat and the other nodes.
     ///
-    /// Sentinel's addresses are not relayed.
+    /// Redis is relayed only if it is a single server.
     package var hasRelays = false
     /// The balancer's port, or nil to pick free ports.
     ///
@@ -75,6 +75,15 @@ package struct ClusterPlan: Sendable {
     package init(_ change: (inout ClusterPlan) -> Void = { _ in }) {
         change(&self)
     }
+}
+
+/// How a ``Cluster`` runs Redis.
+package enum RedisTopology: Sendable {
+    case single
+    /// A ``SentinelSet`` with two replicas.
+    case sentinel
+    /// A ``RedisCluster`` with two replicas.
+    case cluster
 }
 
 extension ClusterPlan {
@@ -116,7 +125,7 @@ extension ClusterPlan {
         var peersCA = ""
         var wechatCA = ""
         if let certificate {
-            redisTLS = hasSentinel ? "" : "redis-tls: { ca: \(certificate.path) }"
+            redisTLS = redis == .single ? "redis-tls: { ca: \(certificate.path) }" : ""
             listenerTLS = "tls: { certificate: \(certificate.path), key: \(certificate.keyPath) }"
             peersCA = "peers-ca: \(certificate.path)"
             wechatCA = "ca: \(certificate.path)"

@@ -204,7 +204,7 @@ extension Drill {
             zh: "杀掉 Redis 主节点，由哨兵完成主从切换。"
         ),
         maxTakeover: .seconds(5),
-        hasSentinel: true
+        redis: .sentinel
     ) { cluster, recorder in
         recorder.note(Localized(en: "Redis master: SIGKILL", zh: "杀掉 Redis 主节点"))
         await cluster.redis.stop()
@@ -228,7 +228,7 @@ extension Drill {
             zh: "微信持续推送，期间订阅方下线、leader 被杀、Redis 主从切换。"
         ),
         rotations: 1,
-        hasSentinel: true
+        redis: .sentinel
     ) { cluster, recorder in
         try await CallbackLoad.with(cluster) { load in
             async let pushing: Void = load.push(1000, perSecond: 50)

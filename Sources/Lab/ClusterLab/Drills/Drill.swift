@@ -35,7 +35,7 @@ package struct Drill: Sendable {
     /// The number of rotations the fault is expected to cause.
     var rotations = 0
     var hasRelays = false
-    var hasSentinel = false
+    var redis = RedisTopology.single
     let fault: @Sendable (Cluster, Recorder) async throws -> Void
 
     /// The total number of rotations expected, including the forced refresh at the end of the drill.
@@ -72,7 +72,7 @@ package struct Drill: Sendable {
         plan.apps = [LabApp(Self.targetApp, .classic), LabApp(Self.controlApp, .classic), LabApp(Self.stableApp)]
         plan.latency = .milliseconds(50)
         plan.hasRelays = hasRelays
-        plan.hasSentinel = hasSentinel
+        plan.redis = redis
         plan.hasTLS = options.hasTLS
         plan.balancers = [options.balancer]
         plan.hasLongTimeouts = options.hasLongTimeouts

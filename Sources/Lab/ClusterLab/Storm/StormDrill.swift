@@ -15,14 +15,14 @@ package struct StormDrill: Sendable {
 
     let seed: UInt64
     let duration: Duration
-    let hasSentinel: Bool
+    let redis: RedisTopology
     private let options: Drill.Options
 
     /// Creates a storm that keeps starting new rounds of faults until `duration` has elapsed.
-    package init(seed: UInt64, duration: Duration, hasSentinel: Bool, options: Drill.Options) {
+    package init(seed: UInt64, duration: Duration, redis: RedisTopology, options: Drill.Options) {
         self.seed = seed
         self.duration = duration
-        self.hasSentinel = hasSentinel
+        self.redis = redis
         self.options = options
     }
 
@@ -56,9 +56,9 @@ package struct StormDrill: Sendable {
             otherLoads: [pushLoad(to: callbacks)] + operatorLoads(changes),
             samplesRoles: false
         ) { recorder in
-            var schedule = StormSchedule(seed: seed, hasSentinel: hasSentinel)
+            var schedule = StormSchedule(seed: seed, redis: redis)
             let end = ContinuousClock.now + duration
-            while .now < end {
+            while .now < end || schedule.hasRequiredRounds {
                 try await faults.apply(schedule.nextRound(), recorder)
             }
             try await faults.end(recorder)
@@ -84,7 +84,7 @@ package struct StormDrill: Sendable {
         plan.lifetime = .seconds(240)
         plan.overlap = .seconds(60)
         plan.latency = .milliseconds(50)
-        plan.hasSentinel = hasSentinel
+        plan.redis = redis
         plan.hasTLS = options.hasTLS
         plan.balancers = [options.balancer]
         plan.hasLongTimeouts = options.hasLongTimeouts

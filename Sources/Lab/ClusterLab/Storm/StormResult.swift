@@ -60,9 +60,14 @@ package struct StormResult: Sendable {
     /// If the storm failed, it also lists the violations and the fault schedule.
     package var text: String {
         let status = hasPassed ? "ok" : "FAILED"
-        let sentinel = storm.hasSentinel ? " --sentinel" : ""
+        let redisFlag =
+            switch storm.redis {
+            case .single: ""
+            case .sentinel: " --sentinel"
+            case .cluster: " --redis-cluster"
+            }
         let summary = """
-            storm --seed \(storm.seed) --duration \(storm.duration.text)\(sentinel): \(status)
+            storm --seed \(storm.seed) --duration \(storm.duration.text)\(redisFlag): \(status)
                 reads      \(recording.reads.count), \(recording.failedReads) failed, \
             dead token for \(recording.deadTime.millisecondsText)
                 rotations  \(recording.rotations), \(recording.overlaps) overlapped

@@ -42,7 +42,12 @@ package struct StormSchedule: Sendable {
         case deleteKey(choice: Int)
         case killMaster
         case restartOldMaster
+        case freezeMaster
+        case wakeOldMaster
         case manualFailover
+        /// Moves half of our keys to another shard of the Redis Cluster.
+        case beginResharding
+        case finishResharding
     }
 
     /// The data that Redis has when it restarts after a crash.
@@ -54,7 +59,7 @@ package struct StormSchedule: Sendable {
 
     private enum RedisFault {
         case crash(Contents)
-        case flush, fill, deleteKeys, killMaster, manualFailover
+        case flush, fill, deleteKeys, killMaster, freezeMaster, manualFailover, reshard
     }
 
     /// The apps whose tokens are rotated, one in each round.
@@ -67,16 +72,22 @@ package struct StormSchedule: Sendable {
     package static let minNodeFaultSpacing = Duration.seconds(4)
 
     private var random: SplitMix64
-    private let hasSentinel: Bool
+    private let redis: RedisTopology
     private var roundCount = 0
+    /// The faults of the first rounds, whatever the seed.
+    private var requiredFaults: [RedisFault]
     /// Redis faults are drawn without replacement, so each occurs before any is repeated.
     private var deck: [RedisFault] = []
     private var stoppedSubscribers: Set<CallbackLoad.Subscriber> = []
 
-    package init(seed: UInt64, hasSentinel: Bool) {
+    package init(seed: UInt64, redis: RedisTopology) {
         self.random = SplitMix64(seed: seed)
-        self.hasSentinel = hasSentinel
+        self.redis = redis
+        self.requiredFaults = redis == .cluster ? [.killMaster, .reshard, .killMaster] : []
     }
+
+    /// Whether the storm must continue even if its time is up.
+    package var hasRequiredRounds: Bool { !requiredFaults.isEmpty }
 
     /// Returns the steps of the next round in order.
     package mutating func nextRound() -> [Step] {
@@ -135,16 +146,24 @@ package struct StormSchedule: Sendable {
             }
         case .killMaster:
             return [step(.killMaster), step(.restartOldMaster, after: seconds(4, 8))]
+        case .freezeMaster:
+            return [step(.freezeMaster), step(.wakeOldMaster, after: seconds(4, 8))]
+        case .reshard:
+            return [step(.beginResharding), step(.finishResharding, after: seconds(0, 8))]
         case .manualFailover:
             return [step(.manualFailover)]
         }
     }
 
     private mutating func nextRedisFault() -> RedisFault {
+        if hasRequiredRounds { return requiredFaults.removeFirst() }
+
         if deck.isEmpty {
             deck = [.crash(.intact), .crash(.empty), .crash(.snapshot), .flush, .fill, .deleteKeys]
-            if hasSentinel {
-                deck += [.killMaster, .killMaster, .manualFailover]
+            switch redis {
+            case .single: break
+            case .sentinel: deck += [.killMaster, .killMaster, .manualFailover]
+            case .cluster: deck += [.killMaster, .freezeMaster, .manualFailover, .reshard, .reshard]
             }
         }
         return deck.remove(at: pick(Array(deck.indices)))

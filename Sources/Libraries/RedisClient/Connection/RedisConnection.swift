@@ -64,7 +64,8 @@ import Threads
 
     /// Sends commands in one round trip, and returns exactly one reply for each, error replies included.
     ///
-    /// Nothing is sent once the deadline has passed, and replies that arrive after it are dropped.
+    /// Nothing is sent once the deadline has passed, and replies that arrive after it are dropped. In a Redis Cluster,
+    /// this throws if any command finds its slot unavailable.
     package func pipeline(
         _ commands: [RedisCommand],
         before deadline: ContinuousClock.Instant
@@ -80,6 +81,9 @@ import Threads
         }
         if replies.contains(where: \.isOutOfMemory) {
             onOutOfMemory()
+        }
+        if endpoint.isClusterServer, let error = replies.compactMap(\.slotError).first {
+            throw error
         }
         return replies
     }

@@ -7,6 +7,8 @@ import Threads
         case server(RedisEndpoint)
         /// The master reported by the sentinels at connection time.
         case master(of: Sentinels)
+        /// The master of a slot in a Redis Cluster at connection time.
+        case slotMaster(SlotLocator)
         /// The same IP address as another link.
         ///
         /// This link reconnects whenever that one does. A proxy at that address could still route us to a replica, so
@@ -123,6 +125,9 @@ import Threads
             return try await connector.connect(to: endpoint)
         case .master(let sentinels):
             return try await connector.connect(to: sentinels.master())
+        case .slotMaster(let locator):
+            let master = try await locator.master()
+            return try await connector.connect(to: master.endpoint, at: master.ipAddress)
         case .sameServer(let parent, _):
             guard let parentConnection = parent.current else { throw .closed }
             return try await connector.connect(to: parentConnection.endpoint, at: parentConnection.ipAddress)

@@ -2,8 +2,10 @@ import Basics
 
 /// Error replies that affect the whole connection or server rather than a single command.
 extension RedisReply {
-    /// The server is a replica, has lost its replicas, is restarting, or requires authentication.
-    private static let reconnectCodes = ["READONLY", "MASTERDOWN", "NOREPLICAS", "UNBLOCKED", "LOADING", "NOAUTH"]
+    /// The server is a replica, has lost its replicas or our slot, is restarting, or requires authentication.
+    private static let reconnectCodes = [
+        "READONLY", "MASTERDOWN", "NOREPLICAS", "UNBLOCKED", "LOADING", "NOAUTH", "MOVED", "CLUSTERDOWN",
+    ]
     /// Messages that indicate the same conditions but have no dedicated error code.
     private static let reconnectPhrases = ["WAIT cannot be used with", "unauthenticated"]
     private static let maxErrorBytes = 400
@@ -19,6 +21,16 @@ extension RedisReply {
     var isOutOfMemory: Bool {
         guard let errorText else { return false }
         return Self.error(errorText, hasCode: "OOM")
+    }
+
+    /// Why a server in a Redis Cluster does not serve the command's slot right now, or nil for any other reply.
+    var slotError: RedisError? {
+        switch errorText?.prefix(while: { $0 != " " }) {
+        case "MOVED": .slotMoved
+        case "ASK", "TRYAGAIN": .slotMigrating
+        case "CLUSTERDOWN": .clusterDown
+        default: nil
+        }
     }
 
     private var errorText: String? {

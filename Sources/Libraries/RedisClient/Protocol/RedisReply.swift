@@ -34,6 +34,12 @@ package enum RedisReply: Sendable, Equatable {
         elements.indices.contains(index) ? elements[index] : .null
     }
 
+    /// A value in an array of alternating names and values, or null if the name is missing.
+    subscript(field name: String) -> RedisReply {
+        let nameIndex = stride(from: 0, to: elements.count, by: 2).first { self[$0] == .string(name) }
+        return nameIndex.map { self[$0 + 1] } ?? .null
+    }
+
     /// Returns the reply itself, unless it is an error.
     ///
     /// - Throws: `RedisError.errorReply`.

@@ -35,7 +35,7 @@ package struct ResourceBudget: Sendable {
     private enum Reserve {
         /// Standard streams, listeners, the wake-up descriptors of our own threads, SQLite and the state files.
         static let process = 64
-        /// All connections to Redis and its Sentinels, and the resolver's sockets for them.
+        /// All connections to Redis, its Sentinels or its cluster, and the resolver's sockets for them.
         static let redis = 32
         /// The core works on 64 credentials at a time (`Schedule.maxConcurrentSteps`), each with one request to WeChat
         /// or to the leader.

@@ -49,7 +49,7 @@ extension JSONValue {
             }
         }
 
-        _ = App(section, takesVariables: false, hasRedis: directory.configuration.cluster != nil)
+        _ = App(section, takesVariables: false, mirrorSupport: MirrorSupport(directory.configuration.cluster))
         try Self.finish(section, after: patch)
     }
 
@@ -97,7 +97,7 @@ extension JSONValue {
 
     package func app(id: AppID) -> App? {
         let section = section(named: id.rawValue, in: "appid")
-        let app = App(section, takesVariables: false, hasRedis: true)
+        let app = App(section, takesVariables: false, mirrorSupport: .supported)
         return section.reader.errors.isEmpty ? app : nil
     }
 

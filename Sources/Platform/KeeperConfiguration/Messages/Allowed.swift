@@ -232,8 +232,19 @@ extension Allowed {
     // MARK: The Redis URL
 
     package static let redisURL = Allowed(
-        en: "redis://[user:password@]host[:port][/db] or redis+sentinel://host,host,host/MASTER[/db] (rediss for TLS)",
-        zh: "redis://[用户名:密码@]主机[:端口][/库号] 或 redis+sentinel://主机,主机,主机/主节点名[/库号]；TLS 用 rediss"
+        en: """
+            redis://[user:password@]host[:port][/db], redis+sentinel://host,host,host/MASTER[/db] or \
+            redis+cluster://host,host,host (rediss for TLS)
+            """,
+        zh: """
+            redis://[用户名:密码@]主机[:端口][/库号]、redis+sentinel://主机,主机,主机/主节点名[/库号] 或 \
+            redis+cluster://主机,主机,主机；TLS 用 rediss
+            """
+    )
+
+    package static let noMirrors = Allowed.advice(
+        en: "Remove publish and have the programs get the token from wxkeeper, or use a single Redis or Sentinel",
+        zh: "请删除 publish，让业务程序直接从 wxkeeper 获取 token；或者改用单机 Redis 或哨兵"
     )
 
     package static let redisLogin = Allowed(

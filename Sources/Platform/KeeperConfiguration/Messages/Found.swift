@@ -136,7 +136,9 @@ extension Found {
 
     package static let unixSocket = Found(en: "unix sockets are not supported", zh: "不支持 unix socket")
 
-    package static let redisCluster = Found(en: "Redis Cluster is not supported", zh: "不支持 Redis Cluster")
+    package static let databaseInCluster = Found(en: "Redis Cluster has only database 0", zh: "Redis Cluster 只有 0 号库")
+
+    package static let mirrorInCluster = Found(en: "not supported with Redis Cluster", zh: "Redis Cluster 不支持该配置项")
 
     package static let noRedisScheme = Found(en: "the URL does not start with redis://", zh: "开头不是 redis://")
 
@@ -147,10 +149,9 @@ extension Found {
 
     package static let badHostOrPort = Found(en: "invalid host or port", zh: "主机或端口有误")
 
-    package static let tooManyHosts = Found(
-        en: "too many hosts (Redis Cluster is not supported)",
-        zh: "主机过多（不支持 Redis Cluster）"
-    )
+    package static func tooManyHosts(max: Int) -> Found {
+        Found(en: "too many hosts for this scheme (at most \(max))", zh: "主机过多（这种 URL 最多 \(max) 个）")
+    }
 
     package static let loginWithoutColon = Found(en: "missing colon before @", zh: "@ 前面缺少冒号")
 

@@ -10,7 +10,7 @@ extension App {
     ///
     /// The environment variables apply to one app: the one that `WXKEEPER_APPID` names, or the only app if that is not
     /// set. If the file has no such app, the variables add it. Imported apps are left out.
-    static func all(in list: ConfigNode, hasRedis: Bool) -> [App] {
+    static func all(in list: ConfigNode, mirrorSupport: MirrorSupport) -> [App] {
         let reader = list.reader
         var sections = list.list(maxCount: maxCount)
         var overriddenIndex = index(overriddenBy: list.variable("WXKEEPER_APPID"), in: sections)
@@ -27,7 +27,7 @@ extension App {
 
         return sections.enumerated().compactMap { index, section in
             let takesVariables = index == overriddenIndex
-            let read = { App(section, takesVariables: takesVariables, hasRedis: hasRedis) }
+            let read = { App(section, takesVariables: takesVariables, mirrorSupport: mirrorSupport) }
             let id = id(in: appid(in: section, takesVariables: takesVariables))
             guard reader.storedApps.imported.contains(id) else { return read() }
 
@@ -53,7 +53,7 @@ extension App {
         return sections.firstIndex { $0.key("appid").name(punctuation: appidPunctuation) == appid.written }
     }
 
-    init(_ section: ConfigNode, takesVariables: Bool, hasRedis: Bool) {
+    init(_ section: ConfigNode, takesVariables: Bool, mirrorSupport: MirrorSupport) {
         let appid = Self.appid(in: section, takesVariables: takesVariables)
         let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil)
         let api = section.key("api", or: takesVariables ? "WXKEEPER_API" : nil)
@@ -85,7 +85,7 @@ extension App {
         tickets = Self.tickets(in: section.key("tickets"), isWeCom: isWeCom)
         jsDomains = section.key("js-domains").list(mayBeEmpty: false).compactMap(Self.jsDomain)
         acceptsSecretAsKey = section.key("drop-in").word(of: ["appsecret"]) != nil
-        mirrors = MirrorKey.all(in: section.key("publish"), of: id, isWeCom: isWeCom, hasRedis: hasRedis)
+        mirrors = MirrorKey.all(in: section.key("publish"), of: id, isWeCom: isWeCom, support: mirrorSupport)
         callback = CallbackSettings(section.key("callback"), of: self)
 
         if !hasToken {

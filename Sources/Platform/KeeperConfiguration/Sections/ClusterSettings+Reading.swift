@@ -40,23 +40,25 @@ extension ClusterSettings {
             tlsSection.forbid(requiring: "rediss://")
         }
         let tls = url.isTLS ? certificates : nil
-        let server = RedisEndpoint(
-            host: url.hosts[0].host,
-            port: url.hosts[0].port,
-            user: url.user,
-            password: url.password,
-            database: url.database,
-            tls: tls
-        )
+        let servers = url.hosts.map {
+            RedisEndpoint(
+                host: $0.host,
+                port: $0.port,
+                user: url.user,
+                password: url.password,
+                database: url.database,
+                tls: tls
+            )
+        }
 
         guard let master = url.master else {
             sentinel.forbid(requiring: "redis+sentinel://")
-            return .address(server)
+            return url.isCluster ? .cluster(seeds: servers) : .address(servers[0])
         }
         let sentinels = url.hosts.map {
             RedisEndpoint(host: $0.host, port: $0.port, user: sentinelUser, password: sentinelPassword, tls: tls)
         }
-        return .sentinel(master: master, sentinels: sentinels, server: server)
+        return .sentinel(master: master, sentinels: sentinels, server: servers[0])
     }
 
     static func redisURL(_ value: ConfigNode) -> RedisURL? {

@@ -37,7 +37,7 @@ extension Configuration {
         schedule = Schedule(lease: root.key("cluster").key("lease"), wechat: root.key("wechat"))
 
         reader.storedApps = storedApps?(cluster, node.state) ?? StoredApps()
-        apps = App.all(in: root.key("apps"), hasRedis: cluster != nil)
+        apps = App.all(in: root.key("apps"), mirrorSupport: MirrorSupport(cluster))
         ignoredApps = reader.ignoredApps
         let knownApps = reader.storedApps.known.union(apps.map(\.id))
         clients = Client.all(in: root.key("clients"), knownApps: knownApps)

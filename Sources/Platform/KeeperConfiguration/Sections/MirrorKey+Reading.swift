@@ -1,5 +1,22 @@
 import Basics
 import KeeperCore
+import RedisClient
+
+/// Whether apps can use `publish`.
+enum MirrorSupport {
+    case supported
+    case noRedis
+    /// Mirrors would be in other slots than the one whose master we follow.
+    case redisCluster
+
+    init(_ cluster: ClusterSettings?) {
+        switch cluster?.redis {
+        case nil: self = .noRedis
+        case .cluster: self = .redisCluster
+        case .address, .sentinel: self = .supported
+        }
+    }
+}
 
 extension MirrorKey {
     private static let maxMirrorsPerApp = 16
@@ -56,15 +73,17 @@ extension MirrorKey {
     }
 
     /// Reads an app's `publish`.
-    static func all(in list: ConfigNode, of app: AppID, isWeCom: Bool, hasRedis: Bool) -> [MirrorKey] {
+    static func all(in list: ConfigNode, of app: AppID, isWeCom: Bool, support: MirrorSupport) -> [MirrorKey] {
         var allKeys: [MirrorKey] = []
         for mirror in list.list(maxCount: maxMirrorsPerApp) {
             let keys = keys(in: mirror, of: app, isWeCom: isWeCom)
             for key in keys {
                 mirror.requireUnique(key.name, among: .mirrorKeys)
             }
-            if !hasRedis {
-                mirror.forbid(requiring: "cluster.redis")
+            switch support {
+            case .supported: break
+            case .noRedis: mirror.forbid(requiring: "cluster.redis")
+            case .redisCluster: mirror.reject(found: .mirrorInCluster, allowed: .noMirrors)
             }
             allKeys += keys
         }

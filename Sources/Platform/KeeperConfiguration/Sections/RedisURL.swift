@@ -1,6 +1,10 @@
 import Basics
 
-/// The parts of `redis://[user:password@]host[:port][/db]` or `redis+sentinel://[user:password@]hosts/MASTER[/db]`.
+/// The parts of a Redis URL.
+///
+/// - `redis://[user:password@]host[:port][/db]`
+/// - `redis+sentinel://[user:password@]hosts/MASTER[/db]`
+/// - `redis+cluster://[user:password@]hosts`
 struct RedisURL {
     /// A parse error.
     ///
@@ -10,12 +14,15 @@ struct RedisURL {
         var allowed: Allowed = .redisURL
     }
 
-    private static let schemes = ["redis", "rediss", "redis+sentinel", "rediss+sentinel"]
-    private static let maxSentinels = 16
+    private static let schemes = [
+        "redis", "rediss", "redis+sentinel", "rediss+sentinel", "redis+cluster", "rediss+cluster",
+    ]
+    private static let maxHosts = 16
     private static let maxDatabase = 1023
 
     private(set) var isTLS: Bool
-    /// A single server, or one or more Sentinels.
+    private(set) var isCluster: Bool
+    /// A single server, the Sentinels, or a cluster's seeds.
     private(set) var hosts: [HostPort]
     /// The master's name in Sentinel, or nil if Sentinel is not used.
     private(set) var master: String?
@@ -27,7 +34,11 @@ struct RedisURL {
         let url = try Self.parts(of: text)
         let hasSentinels = url.scheme.hasSuffix("+sentinel")
         isTLS = url.scheme.hasPrefix("rediss")
-        hosts = try Self.hosts(in: url.hosts, areSentinels: hasSentinels)
+        isCluster = url.scheme.hasSuffix("+cluster")
+
+        hosts = try Self.hosts(in: url.hosts, defaultPort: hasSentinels ? 26379 : 6379)
+        let maxHosts = hasSentinels || isCluster ? Self.maxHosts : 1
+        guard hosts.count <= maxHosts else { throw ParseError(found: .tooManyHosts(max: maxHosts)) }
 
         if let login = url.userInfo {
             try readLogin(login)
@@ -39,6 +50,9 @@ struct RedisURL {
             master = path.removeFirst()
         }
         database = try Self.database(path: path, query: url.query ?? "")
+        if isCluster, database != 0 {
+            throw ParseError(found: .databaseInCluster)
+        }
     }
 
     private static func parts(of text: String) throws(ParseError) -> URLParts {
@@ -48,9 +62,6 @@ struct RedisURL {
         let isBarePath = text.hasPrefix("/") || text.contains(":///")
         if hasSocketScheme || isBarePath {
             throw ParseError(found: .unixSocket)
-        }
-        if scheme.hasSuffix("cluster") {
-            throw ParseError(found: .redisCluster)
         }
 
         // Valkey's URL schemes are aliases for the Redis schemes.
@@ -76,14 +87,10 @@ struct RedisURL {
         return escapes.allSatisfy { [UInt8](hex: $0.prefix(2))?.count == 1 }
     }
 
-    private static func hosts(in list: String, areSentinels: Bool) throws(ParseError) -> [HostPort] {
-        let defaultPort = areSentinels ? 26379 : 6379
+    private static func hosts(in list: String, defaultPort: Int) throws(ParseError) -> [HostPort] {
         let names = list.split(separator: ",", omittingEmptySubsequences: false)
         let hosts = names.compactMap { HostPort($0, defaultPort: defaultPort) }
         guard hosts.count == names.count else { throw ParseError(found: .badHostOrPort) }
-
-        let maxCount = areSentinels ? maxSentinels : 1
-        guard hosts.count <= maxCount else { throw ParseError(found: .tooManyHosts) }
         return hosts
     }
 

@@ -81,6 +81,59 @@ extension ConnectionFailure {
                 summary: Localized(en: "unknown master \(name)", zh: "没有名为 \(name) 的主库"),
                 advice: Localized(en: "correct the name in cluster.redis", zh: "请修改 cluster.redis 中的主库名称")
             )
+        case .noClusterServer(let cause):
+            Message(
+                code: "no-cluster-server",
+                severity: .info,
+                summary: Localized(
+                    en: "no Redis Cluster server responds: \(cause.message)",
+                    zh: "Redis Cluster 的节点都没有响应：\(cause.message)"
+                ),
+                advice: Localized(
+                    en: "check the addresses in cluster.redis; for a proxy, use redis://",
+                    zh: "请检查 cluster.redis 中的地址；如果连接的是代理，请改用 redis://"
+                ),
+                cause: cause.message
+            )
+        case .slotMoved:
+            Message(
+                code: "redis-slot-moved",
+                severity: .info,
+                summary: Localized(
+                    en: "wxkeeper's slot has moved to another master (MOVED)",
+                    zh: "wxkeeper 所在的槽已切换到其他主库（MOVED）"
+                ),
+                advice: Localized(
+                    en: "if this persists, run `redis-cli --cluster check`",
+                    zh: "如果持续出现，请用 `redis-cli --cluster check` 排查"
+                )
+            )
+        case .slotMigrating:
+            Message(
+                code: "redis-slot-migrating",
+                severity: .info,
+                summary: Localized(
+                    en: "Redis Cluster is migrating wxkeeper's slot",
+                    zh: "Redis Cluster 正在迁移 wxkeeper 所在的槽"
+                ),
+                advice: Localized(
+                    en: "if the resharding was interrupted, finish it with `redis-cli --cluster fix`",
+                    zh: "如果迁移已中断，请用 `redis-cli --cluster fix` 修复"
+                )
+            )
+        case .clusterDown:
+            Message(
+                code: "redis-cluster-down",
+                severity: .info,
+                summary: Localized(
+                    en: "Redis Cluster is not serving wxkeeper's slot (CLUSTERDOWN)",
+                    zh: "Redis Cluster 中 wxkeeper 所在的槽不可用（CLUSTERDOWN）"
+                ),
+                advice: Localized(
+                    en: "find the failed masters with `redis-cli --cluster check`, and restore them",
+                    zh: "请用 `redis-cli --cluster check` 找出故障的主库并恢复"
+                )
+            )
         case .systemError(let error):
             StoreRejection.systemError(error).message
         }

@@ -212,9 +212,42 @@ extension StoreRejection.RedisReason {
             Message(
                 code: "redis-cluster",
                 severity: .critical,
-                summary: Localized(en: "Redis Cluster is not supported", zh: "不支持 Redis Cluster"),
-                advice: Localized(en: "use a single server or Sentinel", zh: "请使用单机、主从或哨兵模式"),
+                summary: Localized(
+                    en: "this server is part of a Redis Cluster",
+                    zh: "连接的是 Redis Cluster"
+                ),
+                advice: Localized(
+                    en: "use redis+cluster:// (rediss+cluster:// for TLS) and the servers' own addresses",
+                    zh: "请把 cluster.redis 改为 redis+cluster://（TLS 用 rediss+cluster://），并填写直连地址"
+                ),
                 consequence: .renewalHalted
+            )
+        case .notClusterMode:
+            Message(
+                code: "redis-not-cluster",
+                severity: .critical,
+                summary: Localized(
+                    en: "this server is not part of a Redis Cluster",
+                    zh: "连接的 Redis 没有开启集群模式"
+                ),
+                advice: Localized(
+                    en: "use redis:// (rediss:// for TLS) in cluster.redis",
+                    zh: "请把 cluster.redis 改为 redis://（TLS 用 rediss://）"
+                ),
+                consequence: .renewalHalted
+            )
+        case .mirrorsInCluster:
+            Message(
+                code: "redis-cluster-publish",
+                severity: .critical,
+                summary: Localized(
+                    en: "publish is not supported with Redis Cluster",
+                    zh: "Redis Cluster 不支持 publish"
+                ),
+                advice: Localized(
+                    en: "remove publish from the app, and have its programs get the token from wxkeeper",
+                    zh: "请删除应用的 publish，让业务程序直接从 wxkeeper 获取 token"
+                )
             )
         case .tooOld:
             Message(

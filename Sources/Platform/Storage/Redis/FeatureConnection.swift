@@ -6,6 +6,7 @@ package import RedisClient
 /// It connects on demand, and follows the same server as the session that made it.
 package struct FeatureConnection: Sendable {
     let link: RedisLink
+    let probeKey: String
 
     /// Runs a script at most once.
     ///
@@ -18,7 +19,13 @@ package struct FeatureConnection: Sendable {
     ) async throws(StoreError) -> RedisReply {
         do {
             let connection = try await link.connection(before: deadline)
-            return try await connection.run(script, keys: keys, arguments: arguments, before: deadline)
+            return try await connection.run(
+                script,
+                probeKey: probeKey,
+                keys: keys,
+                arguments: arguments,
+                before: deadline
+            )
         } catch {
             throw StoreError(error, script: nil)
         }

@@ -19,16 +19,21 @@ package final class RedisSession: Sendable {
         budgetBytes: Int = RedisBudget.defaultBytes
     ) {
         let budget = CurrentRedisBudget(configuredBytes: budgetBytes)
-        // The probe's key is never written. See `RedisMaster.init`.
-        master = RedisMaster(route: route, probeKey: keyPrefix + "probe", lookup: lookup) { budget.recordOutOfMemory() }
+        let probeKey = Self.probeKey(prefix: keyPrefix)
+        master = RedisMaster(route: route, probeKey: probeKey, lookup: lookup) { budget.recordOutOfMemory() }
         self.keyPrefix = keyPrefix
         self.budget = budget
     }
+
+    /// The key that is never written.
+    ///
+    /// See `RedisMaster.init` and `LuaScript` for its uses.
+    package static func probeKey(prefix: String) -> String { prefix + "probe" }
 
     /// Returns a new connection.
     ///
     /// The caller must close it.
     package func makeFeatureConnection() -> FeatureConnection {
-        FeatureConnection(link: master.makeSideLink())
+        FeatureConnection(link: master.makeSideLink(), probeKey: master.probeKey)
     }
 }

@@ -25,6 +25,10 @@ extension StoreError {
             case .noSentinel(let cause): .unreachable(.noSentinel(cause: StoreError(cause, script: nil)))
             case .rejectedBySentinels: .unreachable(.rejectedBySentinels)
             case .unknownMaster(let name): .unreachable(.unknownMaster(name: name))
+            case .noClusterServer(let cause): .unreachable(.noClusterServer(cause: StoreError(cause, script: nil)))
+            case .slotMoved: .unreachable(.slotMoved)
+            case .slotMigrating: .unreachable(.slotMigrating)
+            case .clusterDown: .unreachable(.clusterDown)
             }
     }
 }

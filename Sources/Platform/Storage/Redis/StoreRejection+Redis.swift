@@ -14,6 +14,8 @@ extension StoreRejection {
         "LOADING": .loading,
         "BUSY": .busy,
         "DENIED": .protectedMode,
+        "ASK": .clusterMode,
+        "TRYAGAIN": .clusterMode,
     ]
 
     /// Phrases that identify errors with no code of their own, or with a misleading one.
@@ -33,6 +35,7 @@ extension StoreRejection {
         "no password is set": .passwordNotSet,
         "invalid password": .wrongPassword,
         "unauthenticated": .passwordRequired,
+        "cluster support disabled": .notClusterMode,
         "MOVED ": .clusterMode,
         "CLUSTERDOWN ": .clusterMode,
         "CROSSSLOT ": .clusterMode,

@@ -4,7 +4,7 @@
 /// the error, so untrusted text cannot get into a message.
 struct UsedCommands: Sendable {
     private static let sentDirectly: Set = [
-        "AUTH", "EVAL", "EVALSHA", "INFO", "PING", "SELECT", "SENTINEL", "SET", "SUBSCRIBE", "WAIT",
+        "AUTH", "CLUSTER", "EVAL", "EVALSHA", "INFO", "PING", "SELECT", "SENTINEL", "SET", "SUBSCRIBE", "WAIT",
     ]
 
     /// The commands that each line of the script calls.

@@ -8,11 +8,8 @@ import Storage
 ///
 /// Together, they exercise every Redis command that a node may need.
 struct RedisCheck {
-    enum Replication {
-        case replicated
-        /// With Sentinel, no replica acknowledged the open call.
-        case notReplicated
-    }
+    /// One replica confirms a rotation, and another must be left after a failover.
+    static let wantedReplicas = 2
 
     private static let member = Member(name: NodeName("check"), incarnation: 1, address: "")
     private static let recordID = CredentialID(AppID("check"))
@@ -44,7 +41,7 @@ struct RedisCheck {
     /// Takes the lease, opens and closes a call, writes a record, and releases the lease.
     ///
     /// The `store` script is skipped. It needs a real token, and `put` uses all the same Redis commands.
-    func runProtocol() async throws(RedisError) -> Replication {
+    func runProtocol() async throws(RedisError) {
         var tick = Tick(member: Self.member)
         tick.expired = Heartbeat()
         tick.cursor = 0
@@ -58,15 +55,32 @@ struct RedisCheck {
         let id = Self.recordID
         let call = OpenCall(id: 1, window: .zero)
         let begin = StoreCommand.Begin(id, call: call, expected: nil, holder: Self.member.incarnation, epoch: epoch)
-        guard try await perform(.begin(begin)).isReplicated else { return .notReplicated }
-
+        try await perform(.begin(begin))
         try await perform(.finish(.init(id, callID: call.id)))
         try await perform(.put(.init(id, credential: nil, expectedVersion: 0, placeholder: call)))
 
         // This tick has changes to read.
         try await perform(.tick(tick))
         try await perform(.release(Self.member.name))
-        return .replicated
+    }
+
+    /// Counts the replicas that acknowledge the writes of `runProtocol`.
+    func countReplicas() async throws(RedisError) -> Int {
+        let wait = ["WAIT", "\(Self.wantedReplicas)", "\(timeout.milliseconds / 2)"]
+        return Int(try await connection().send(wait, before: deadline).integer ?? 0)
+    }
+
+    /// Whether we are talking directly to a server of a Redis Cluster.
+    ///
+    /// `INFO` alone cannot tell, because it may come from a cluster behind a proxy, which works like a single server.
+    func isClusterServer() async throws(RedisError) -> Bool {
+        do {
+            let slots = try await runner.backgroundLink.connection().send(["CLUSTER", "SLOTS"], before: deadline)
+            return !slots.elements.isEmpty
+        } catch {
+            guard error.rejectionReason == .noPermission else { return false }
+            return try await runner.serverInfo().isClusterEnabled
+        }
     }
 
     func runHistory() async throws(RedisError) {
@@ -103,7 +117,8 @@ struct RedisCheck {
             try await runner.subscribeToHints {}
             return false
         } catch {
-            return error.isDenial
+            // twemproxy closes the connection instead of replying.
+            return error.isDenial || error == .timedOut
         }
     }
 

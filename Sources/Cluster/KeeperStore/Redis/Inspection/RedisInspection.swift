@@ -28,6 +28,8 @@ package struct RedisInspection: Sendable {
     package private(set) var address = ""
     /// Settings that should be changed.
     package private(set) var warnings: [Message] = []
+    /// False if rotating calls need a replica, and none acknowledges writes.
+    package private(set) var canRotateTokens = true
     /// Set if a cluster with the same name uses a different secret.
     package private(set) var clusterWithDifferentSecret: ClusterState?
 
@@ -45,10 +47,12 @@ package struct RedisInspection: Sendable {
 
         var failure: Failure?
         do {
-            if try await check.runProtocol() == .replicated {
-                try await runRemainingChecks(in: check, hasMirrors: hasMirrors)
-            } else {
-                failure = Failure(error: .rejected(.redis(.notReplicated)), reply: nil)
+            try await runChecks(in: check, hasMirrors: hasMirrors)
+            if route.discoversMaster {
+                try await checkReplicas(in: check)
+            } else if try await check.isClusterServer() {
+                // This server has our slot for now, but nodes would not follow it to the next one.
+                failure = Failure(error: .rejected(.redis(.clusterMode)), reply: nil)
             }
         } catch {
             failure = Failure(error, on: route)
@@ -64,7 +68,16 @@ package struct RedisInspection: Sendable {
         if let failure { throw failure }
     }
 
-    private mutating func runRemainingChecks(in check: RedisCheck, hasMirrors: Bool) async throws(RedisError) {
+    private mutating func checkReplicas(in check: RedisCheck) async throws(RedisError) {
+        let count = try await check.countReplicas()
+        canRotateTokens = count > 0
+        if count < RedisCheck.wantedReplicas {
+            warnings.append(.redisNeedsReplicas(found: count))
+        }
+    }
+
+    private mutating func runChecks(in check: RedisCheck, hasMirrors: Bool) async throws(RedisError) {
+        try await check.runProtocol()
         try await check.runHistory()
         try await check.runRegistry()
         try await check.runRepairs()
@@ -98,7 +111,7 @@ extension RedisInspection.Failure {
     private static func errorText(behind error: RedisError) -> String? {
         switch error {
         case .errorReply(let text): text.reveal()
-        case .cannotConnect(_, let cause), .noSentinel(let cause): errorText(behind: cause)
+        case .cannotConnect(_, let cause), .noSentinel(let cause), .noClusterServer(let cause): errorText(behind: cause)
         default: nil
         }
     }

@@ -36,6 +36,8 @@ struct ServerInfo {
         return RedisBudgetPolicy.Memory(used: used, limit: limit > 0 ? limit : nil)
     }
 
+    var isClusterEnabled: Bool { fields["cluster_enabled"] == "1" }
+
     /// The most important setting to change, or nil if there is none.
     func warning(hasMirrors: Bool) -> Message? {
         let policy = fields["maxmemory_policy"] ?? ""

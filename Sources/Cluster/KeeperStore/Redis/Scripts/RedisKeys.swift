@@ -1,4 +1,5 @@
 import KeeperCore
+import Storage
 
 /// The names of a cluster's keys.
 ///
@@ -11,6 +12,7 @@ struct RedisKeys: Sendable {
     var changes: String { prefix + "changes" }
     var registry: String { prefix + "registry" }
     var hintChannel: String { prefix + "hints" }
+    var probe: String { RedisSession.probeKey(prefix: prefix) }
 
     /// The keys that are passed first to every script, in the order that `scripts.lua` expects.
     var shared: [String] { [lease, nodes, changes] }

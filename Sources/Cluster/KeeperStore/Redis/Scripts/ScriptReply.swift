@@ -21,8 +21,8 @@ struct ScriptReply: Sendable {
         let replicationID = fields.text()
         result = fields.next()
 
-        // A restart changes the first id, and a failover changes the second. If `INFO` is denied both are empty, so
-        // every new connection has to count as a different server.
+        // A restart changes the first id, and a failover or resharding changes the second. If `INFO` is denied both are
+        // empty, so every new connection has to count as a different server.
         var hasher = Hasher()
         hasher.combine(runID)
         hasher.combine(replicationID)

@@ -195,6 +195,10 @@ final class Scripts: Sendable {
         script("confirm", keys: [keys.record(begin.credentialID)], arguments: [number(begin.call.id)])
     }
 
+    func info(sections: [String]) -> ScriptCall {
+        script("info", keys: [], arguments: sections)
+    }
+
     func append(_ entry: [UInt8], to list: HistoryList) -> ScriptCall {
         let encrypted = keyring.encryptToBase64(entry, context: Context.history(list))
         return script("append", keys: [keys.history(list)], arguments: [encrypted, number(list.capacity)])
@@ -271,7 +275,7 @@ final class Scripts: Sendable {
 
     /// Adds the keys and arguments that every script gets first.
     private func script(_ name: String, keys ownKeys: [String], arguments: [String]) -> ScriptCall {
-        ScriptCall(keys: keys.shared + ownKeys, arguments: [name, keys.hintChannel] + arguments)
+        ScriptCall(probeKey: keys.probe, keys: keys.shared + ownKeys, arguments: [name, keys.hintChannel] + arguments)
     }
 
     /// Builds a call that writes a record, passing the record's key and its id for the list of changes.

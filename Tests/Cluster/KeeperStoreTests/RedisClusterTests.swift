@@ -1,0 +1,119 @@
+import Basics
+import KeeperCore
+import KeeperStore
+import Localization
+import RedisClient
+import Storage
+import TestSupport
+import Testing
+
+@testable import StoreFixtures
+
+extension StoreTests {
+    @Suite struct Sharding {
+        @Test func `the store follows a manual failover and a frozen master after its seeds are gone`() async throws {
+            try await withRedisCluster(replicas: 1) { cluster in
+                let seed = cluster.shards[1][1]
+                let deadSeed = RedisEndpoint(host: "127.0.0.1", port: 1)
+
+                try await withStore(.cluster(seeds: [deadSeed, seed.endpoint])) { store in
+                    let first = try await store.tick()
+                    #expect(try await store.begin(after: first).isReplicated)
+
+                    try await cluster.failOver()
+                    let second = try await store.tick(onServerAfter: first)
+                    try await cluster.waitUntilHealthy()
+
+                    await seed.stop()
+                    try await cluster.master().freeze()
+                    let third = try await store.tick(onServerAfter: second)
+                    #expect(third.records[0]?.call == call(1))
+                    try await store.append([1], to: .terms, before: .soon)
+                }
+            }
+        }
+
+        @Test func `no script starts while the slot is half migrated`() async throws {
+            let script = LuaScript(Array("return { redis.call('INCR', ARGV[1]), redis.call('INCR', ARGV[2]) }".utf8))
+            let keys = ["{test}stays", "{test}moves"]
+
+            try await withRedisCluster(replicas: 0) { cluster in
+                try await withStore(.cluster(seeds: [cluster.witness.endpoint])) { store in
+                    let feature = store.session.makeFeatureConnection()
+                    func increment() async throws -> RedisReply {
+                        try await feature.run(script, keys: [], arguments: keys, before: .soon)
+                    }
+                    try await store.put()
+                    let before = try await store.tick()
+                    _ = try await increment()
+
+                    let migration = try await cluster.beginMigration()
+                    try await cluster.move([keys[1]], in: migration)
+                    await #expect(throws: StoreError.unreachable(.slotMigrating)) { try await increment() }
+                    await #expect(throws: StoreError.unreachable(.slotMigrating)) { try await store.tick() }
+                    try await cluster.finish(migration)
+
+                    #expect(try await store.tick(onServerAfter: before).records == before.records)
+                    #expect(try await increment() == .array([.integer(2), .integer(2)]))
+                    await feature.close()
+                }
+            }
+        }
+
+        @Test func `a slot that moves away and back unnoticed counts as a failover`() async throws {
+            try await withRedisCluster(replicas: 0) { cluster in
+                try await withStore(.cluster(seeds: [documentedUser(in: cluster)])) { store in
+                    let before = try await store.tick()
+                    for _ in 0..<2 {
+                        try await cluster.finish(cluster.beginMigration())
+                    }
+                    #expect(try await store.tick().server != before.server)
+                }
+            }
+        }
+
+        @Test func `an inspection reports a missing replica and a wrong scheme`() async throws {
+            try await withRedisCluster(replicas: 1) { cluster in
+                let seed = try await documentedUser(in: cluster)
+                let inspection = try await inspect(.cluster(seeds: [seed]), timeout: .seconds(6))
+                #expect(inspection.warnings.map(\.code) == ["redis-few-replicas"])
+
+                for server in [try await cluster.master(), cluster.witness] {
+                    await #expect(throws: rejected(.clusterMode)) { try await inspect(server.endpoint) }
+                }
+            }
+            try await withRedisServer { server in
+                let route = RedisRoute.cluster(seeds: [server.endpoint])
+                _ = await #expect(throws: rejected(.notClusterMode)) { try await inspect(route) }
+            }
+        }
+
+        private func withRedisCluster(replicas: Int, _ body: (RedisCluster) async throws -> Void) async throws {
+            try await Sandbox.with { sandbox in
+                try await body(RedisCluster(slotOf: "{test}", replicas: replicas, in: sandbox))
+            }
+        }
+
+        /// Creates the documented user on every server, and returns a seed with its login.
+        private func documentedUser(in cluster: RedisCluster) async throws -> RedisEndpoint {
+            for server in cluster.servers {
+                try await server.send(documentedACL(for: "keeper"))
+            }
+            var seed = cluster.witness.endpoint
+            seed.user = "keeper"
+            seed.password = Secret("PASSWORD")
+            return seed
+        }
+    }
+}
+
+extension RedisStore {
+    /// Ticks until a different server replies.
+    fileprivate func tick(onServerAfter old: StoreReply) async throws -> StoreReply {
+        try await eventually("the store follows the slot", every: .milliseconds(100)) {
+            let reply = try? await perform(.tick(Tick(member: alice)), before: .now + .seconds(1))
+            return reply != nil && reply?.server != old.server
+        }
+        return try await tick()
+    }
+}
