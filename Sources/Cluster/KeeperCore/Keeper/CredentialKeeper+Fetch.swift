@@ -64,7 +64,7 @@ extension CredentialKeeper {
     /// Calls WeChat if `begin` succeeded in time.
     ///
     /// `reply` is nil if the store did not reply. This is the last check before a rotating call. The record must show
-    /// our call as the open one, a replica must have acknowledged it (with Sentinel), and `CallGuard` must confirm that
+    /// our call as the open one, a replica must have acknowledged it (if required), and `CallGuard` must confirm that
     /// the call will still end within W.
     mutating func announcementEnded(_ fetch: Fetch, _ reply: StoreReply?, _ context: inout NodeContext) {
         guard let reply else {
