@@ -1167,7 +1167,8 @@ components:
       type: object
       description: >-
         A subscriber keeps its keys and the query of its URL if `id` and `url` or `client` are sent as they were
-        returned, and both `token` and `aes-key` are omitted.
+        returned, and both `token` and `aes-key` are omitted. An item with neither `url` nor `client` is a merge patch
+        for the existing subscriber with that `id`.
       required: [id]
       properties:
         id: { type: string }

@@ -105,6 +105,8 @@ extension AppCommand {
             // Always send `token`. If it is omitted, an existing subscriber with the same name and destination keeps
             // its old secrets.
             subscriber["token"] = subscriber["token"] ?? .null
+            // Likewise, omitting the destination would edit an existing subscriber instead of failing.
+            subscriber["url"] = subscriber["url"] ?? .null
             subscriber = try other.applied(to: subscriber)
             try await replaceSubscriber(id, of: appid, with: .mapping(subscriber), at: node)
         }

@@ -119,6 +119,14 @@ import Testing
         #expect(subscriber.aesKey == Secret(Self.aesKey))
     }
 
+    @Test func `an edit without a destination changes only the settings that it names`() throws {
+        var expected = try subscriber(after: #""a""#)
+        expected.token = Secret("another")
+        expected.types = []
+
+        #expect(try subscriber(after: #"{"id": "a", "token": "another", "types": null}"#) == expected)
+    }
+
     private func subscriber(after edit: String) throws -> Subscriber {
         let patch = try json(#"{"callback": {"subscribers": [\#(edit)]}}"#)
         let settings = try json(Self.apps[0]).patched(asApp: appid, with: patch)

@@ -16,7 +16,8 @@ extension Subscriber {
 
     /// Fills in missing subscriber secrets in a patch from the app's stored settings.
     ///
-    /// A patch replaces the whole list, but the caller cannot read the subscribers' secrets to send them again.
+    /// A patch replaces the whole list, but the caller cannot read the subscribers' secrets to send them again. So an
+    /// item without a destination is a merge patch for the stored subscriber, which can change one secret at a time.
     static func restoreSecrets(in patch: inout JSONValue, from stored: JSONValue) {
         let path = ["callback", "subscribers"]
         guard let items = patch[at: path]?.items, let storedItems = stored[at: path]?.items else { return }
@@ -25,7 +26,10 @@ extension Subscriber {
             let id = item.members["id"] ?? item
             guard let previous = storedItems.first(where: { $0.members["id"] == id }) else { return item }
             let isBareName = item.string != nil
-            return isBareName ? previous : .mapping(restoringSecrets(in: item.members, from: previous.members))
+            if isBareName { return previous }
+            let namesDestination = item.members["url"] != nil || item.members["client"] != nil
+            guard namesDestination else { return previous.patched(with: item) }
+            return .mapping(restoringSecrets(in: item.members, from: previous.members))
         }
         patch[at: path] = .list(completed)
     }

@@ -14,6 +14,7 @@ import subprocess
 import sys
 import threading
 from dataclasses import dataclass
+from pathlib import Path
 
 import requests
 from playwright.sync_api import Page, expect, sync_playwright
@@ -25,8 +26,23 @@ REDIS_PORT = int(os.environ["REDIS_PORT"])
 SEND_PATH = "/cgi-bin/message/custom/send"
 DOCUMENT_POSITION_FOLLOWING = 4
 TIMEOUT_MS = 60_000
+PHONE = {"width": 390, "height": 664}  # What Safari's toolbars leave of an iPhone 14's screen.
+REFERENCE = Path(__file__).parents[4] / "docs/keys.md"
+# These settings are part of the request's path, or are allowed only in the configuration file.
+NOT_IN_REQUEST_BODIES = {
+    "apps[].appid",
+    "apps[].base-url",
+    "apps[].publish[].key",
+    "apps[].publish[].expires-key",
+    "clients[].id",
+    "clients[].key",
+    "clients[].key.until",
+    "clients[].keys",
+    "clients[].keys[].until",
+}
 
 errors = []
+saved_settings = set()
 
 
 class Balancer(http.server.BaseHTTPRequestHandler):
@@ -90,9 +106,9 @@ class Operator:
             self.tab_to(target)
             self.page.keyboard.press(key)
 
-    def press(self, english, chinese):
+    def press(self, english, chinese, within="#page"):
         name = self.localized(english, chinese)
-        self.activate(self.page.locator("#page").get_by_role("button", name=name, exact=True))
+        self.activate(self.page.locator(within).get_by_role("button", name=name, exact=True))
 
     def fill(self, selector, text):
         self.activate(self.page.locator(selector), "End")
@@ -101,6 +117,23 @@ class Operator:
 
     def toggle(self, value):
         self.activate(self.page.locator(f"dialog [value='{value}']"), "Space")
+
+    def enter(self, values):
+        """Fills in the dialog's fields by name, including the advanced ones."""
+        for fold in self.page.locator("dialog details:not([open]) summary").all():
+            self.activate(fold)
+        for name, value in values.items():
+            field = f"dialog [name='{name}']"
+            if self.page.locator(field).first.get_attribute("type") in ("radio", "checkbox"):
+                self.page.check(f"{field}[value='{value}']")
+            else:
+                self.page.fill(field, value)
+
+    def expand_banner(self):
+        toggle = self.page.locator("#problems > [aria-expanded=false]")
+        expect(toggle).to_be_attached()
+        if toggle.is_visible():
+            self.activate(toggle)
 
     def open(self, view):
         self.activate(self.page.locator(f"nav a[href='#/{view}']"))
@@ -113,7 +146,8 @@ class Operator:
 
     def confirm(self):
         self.submit()
-        self.page.wait_for_selector("#outcome")
+        result = self.page.wait_for_selector("#outcome, .field-errors p, .form-error p")
+        assert result.get_attribute("id") == "outcome", result.text_content()
         self.close_dialog()
 
     def log_in(self, key):
@@ -135,7 +169,26 @@ def new_operator(browser, url, language, has_mouse, width, theme):
     page.on("pageerror", lambda error: errors.append(error.stack))
     page.on("console", record_browser_error)
     page.on("request", lambda request: request.url.startswith(url) or errors.append(request.url))
+    page.on("response", record_saved_settings)
     return Operator(page, url, language, has_mouse)
+
+
+def record_saved_settings(response):
+    if response.request.method == "PUT" and response.ok:
+        collection = re.search(r"/admin/(\w+)", response.url)[1]
+        saved_settings.update(key_paths(response.request.post_data_json, f"{collection}[]"))
+
+
+def key_paths(value, path):
+    """Yields the path of every non-empty value, such as `clients[].limits.reads`."""
+    if value:
+        yield path
+    if isinstance(value, dict):
+        for key, member in value.items():
+            yield from key_paths(member, f"{path}.{key}")
+    if isinstance(value, list):
+        for item in value:
+            yield from key_paths(item, f"{path}[]")
 
 
 def record_browser_error(line):
@@ -148,6 +201,11 @@ def admin(method, path, **body):
     response = requests.request(method, NODES[0] + path, json=body, headers={"Authorization": f"Bearer {ADMIN_KEY}"})
     assert response.ok, response.text
     return response.json()
+
+
+def settings_at(path):
+    entry = admin("GET", path)
+    return {key: value for key, value in entry.items() if key not in ("version", "changed_at", "keys")}
 
 
 def simulate(path, **body):
@@ -206,6 +264,7 @@ def keeps_a_session_that_the_cookie_alone_cannot_use(operator):
 
 
 def finds_the_client_that_used_up_the_quota(operator):
+    operator.expand_banner()
     operator.activate(operator.page.get_by_role("link", name=operator.localized("Usage by client", "查看各客户端用量")))
     used_up = operator.localized("Quota used up", "额度已用完")
     operator.expect_text("#usage tbody tr", re.compile(f"{SEND_PATH}.*{used_up}.*campaign.*90%"))
@@ -272,11 +331,13 @@ def adds_edits_rotates_and_revokes_a_client(operator):
 
     page.goto(f"{operator.url}#/clients/{name}")
     operator.press("Edit", "编辑")
-    operator.toggle("login")
+    operator.enter({"role": "custom"})
+    operator.toggle("listen")
     operator.confirm()
-    operator.expect_text("#settings", re.compile("login.*127.0.0.1.*50/s"))
+    operator.expect_text("#settings", re.compile("listen.*login.*127.0.0.1.*50/s"))
 
     operator.press("Rotate key", "更换密钥")
+    operator.enter({"period": "custom", "grace": "36h"})
     operator.submit()
     second_key = take_new_key(operator)
     assert [read_status(first_key), read_status(second_key)] == [200, 200]
@@ -353,6 +414,156 @@ def subscribes_and_discards_the_backlog(operator, appid):
     operator.press("Unsubscribe", "取消订阅")
     operator.confirm()
     expect(operator.page.locator("#callback tbody tr")).to_have_count(0)
+
+
+def edits_every_app_setting_and_keeps_the_others(operator):
+    path = "/admin/apps/wxfull"
+    simulate("apps", appid="wxfull", secret="3" * 32)
+    operator.open("apps")
+    operator.press("Add app", "添加应用")
+    operator.enter({"kind": "mini-program", "appid": "wxfull", "secret": "3" * 32, "api": "classic"})
+    operator.enter({"tickets": "jsapi", "js-domains": "https://", "drop-in": "appsecret", "publish": "wechatpy"})
+    operator.submit()
+    expect(operator.page.locator("[name=js-domains][aria-invalid]")).to_be_in_viewport()
+    operator.enter({"js-domains": "a.example, b.example"})
+    operator.confirm()
+    before = settings_at(path)
+    assert before["js-domains"] == ["a.example", "b.example"], before
+
+    operator.press("Edit", "编辑")
+    operator.enter({"name": "Renamed"})
+    operator.confirm()
+    assert settings_at(path) == {**before, "name": "Renamed"}
+
+    operator.press("Edit", "编辑")
+    operator.enter({"api": "none", "delete-secret": "yes"})
+    expect(operator.page.locator("#token-warning")).to_be_visible()
+    operator.confirm()
+    assert not settings_at(path)["has_secret"]
+
+    operator.press("Edit", "编辑")
+    admin("PUT", path, name="Changed elsewhere")
+    operator.submit()
+    operator.expect_text(".form-error", "Nothing was saved")
+    operator.close_dialog()
+    admin("DELETE", path)
+
+
+def adds_an_app_for_callbacks_only(operator):
+    operator.open("apps")
+    operator.press("Add app", "添加应用")
+    operator.enter({"kind": "wecom", "appid": "hr", "corpid": "ww1", "api": "none"})
+    operator.confirm()
+    operator.expect_text("#tokens", "needs none")
+    operator.press("Set keys", "设置密钥")
+    operator.enter({"token": "aToken", "aes-key": "k" * 43})
+    operator.confirm()
+    edits_every_subscriber_setting_and_keeps_the_others(operator, "/admin/apps/hr")
+    operator.press("Turn off", "停用")
+    operator.confirm()
+    assert "callback" not in settings_at("/admin/apps/hr")
+
+    operator.page.goto(f"{operator.url}#/apps?search=hr")
+    operator.expect_text("#apps tbody", "No token needed")
+    admin("DELETE", "/admin/apps/hr")
+
+
+def edits_every_subscriber_setting_and_keeps_the_others(operator, path):
+    operator.press("Add subscriber", "添加订阅方")
+    operator.enter({"id": "crm", "url": "http://127.0.0.1:1/wx?k=1", "replies": "true", "types": "text"})
+    operator.enter({"mode": "safe", "keys": "own", "token": "ownToken", "aes-key": "o" * 43})
+    operator.confirm()
+
+    operator.press("Edit", "编辑", within="#callback")
+    operator.enter({"keys": "own", "token": "newToken"})
+    # The node never shows secrets, so check that the request leaves out the URL and the other key.
+    with operator.page.expect_request(lambda request: request.method == "PUT") as sent:
+        operator.confirm()
+    patch = {"id": "crm", "replies": "true", "types": ["text"], "mode": "safe", "token": "newToken"}
+    assert sent.value.post_data_json == {"callback": {"subscribers": [patch]}}
+
+    operator.press("Edit", "编辑", within="#callback")
+    operator.enter({"delivery": "client", "client": "admin"})
+    operator.submit()
+    operator.expect_text("[data-name=keys] .field-errors", "new destination")
+    operator.enter({"keys": "app"})
+    operator.confirm()
+    assert settings_at(path)["callback"]["subscribers"][0]["client"] == "admin"
+
+
+def chooses_each_role(operator):
+    path = "/admin/clients/roles"
+    operator.open("clients")
+    operator.press("Add client", "添加客户端")
+    operator.enter({"id": "roles", "role": "gateway", "apps": "wxshop", "calls": "/cgi-bin/message/"})
+    operator.enter({"limits.calls": "5/s", "limits.reports": "7/s"})
+    operator.expect_text("#access-note", "gets a pass")
+    operator.submit()
+    operator.page.wait_for_selector("#new-key")
+    operator.close_dialog()
+    before = settings_at(path)
+    assert before["can"] == ["login", "call"], before
+
+    operator.press("Edit", "编辑")
+    expect(operator.page.locator("[value=gateway]")).to_be_checked()
+    operator.confirm()
+    assert settings_at(path) == before
+
+    del before["calls"]
+    for role, note, changes in [
+        ("token", "gets the real token", {"can": ["read", "refresh", "login"]}),
+        ("monitor", "neither", {"can": ["observe"]}),
+        ("admin", "all apps", {"can": ["admin"], "apps": "all"}),
+    ]:
+        operator.press("Edit", "编辑")
+        operator.enter({"role": role})
+        operator.expect_text("#access-note", note)
+        operator.confirm()
+        assert settings_at(path) == {**before, **changes}
+    admin("DELETE", path)
+
+
+def imports_an_app_from_the_file(operator):
+    operator.page.goto(f"{operator.url}#/apps/wx11")
+    operator.press("Import", "导入")
+    operator.confirm()
+    operator.expect_text("#settings", "Console or API")
+
+
+def check_that_the_forms_saved_every_setting():
+    """Relies on ReferenceTests to check that keys.md lists exactly the settings that the node reads."""
+    documented = set(re.findall(r"^\| `((?:apps|clients)\[\][^`]+)`", REFERENCE.read_text("utf-8"), re.MULTILINE))
+    unsaved = documented - saved_settings
+    assert unsaved == NOT_IN_REQUEST_BODIES, f"add a field, and fill it in here: {unsaved ^ NOT_IN_REQUEST_BODIES}"
+
+
+def sees_the_view_below_many_long_alarms(operator):
+    page = operator.page
+    status = admin("GET", "/status")
+    text = operator.localized("most requests from this program are failing; ", "该程序的大部分请求都失败了；") * 8
+    problem = {"level": "critical", "summary": text, "advice": text, "apps": status["apps"][:5], "app_count": 9}
+    status["problems"] = [{**problem, "code": f"problem-{number}"} for number in range(20)]
+    original_size = page.viewport_size
+    page.set_viewport_size(PHONE)
+    operator.open("overview")
+    page.route("**/status?limit=*", lambda route: route.fulfill(json=status))
+    expect(page.locator(".advice")).to_have_count(20)
+
+    expect(page.locator("#problems")).to_be_in_viewport(ratio=1)
+    assert page.locator(".view").bounding_box()["y"] < PHONE["height"] / 2
+    operator.check_no_overflow()
+
+    operator.expand_banner()
+    expect(page.locator(".advice:visible")).to_have_count(20)
+    expect(page.locator("#problems h2").first).to_be_in_viewport(ratio=1)
+    expect(page.locator("#problems > button")).to_be_in_viewport()
+    operator.check_no_overflow()
+
+    page.locator(".affected a").first.click()
+    expect(page.locator(".advice:visible")).to_have_count(0)
+    expect(page.locator("h1")).to_be_in_viewport()
+    page.unroute("**/status?limit=*")
+    page.set_viewport_size(original_size)
 
 
 def checks_every_view_at_every_width(operator):
@@ -486,8 +697,13 @@ def main(browser):
     sees_a_failing_token_and_retries(english)
     reconnects_and_changes_the_leader(english)
     must_confirm_revoking_the_last_admin(english)
+    edits_every_app_setting_and_keeps_the_others(english)
+    adds_an_app_for_callbacks_only(english)
+    chooses_each_role(english)
+    imports_an_app_from_the_file(english)
     rid = create_problems()
     perform_common_tasks(english, rid)
+    check_that_the_forms_saved_every_setting()
     english.page.close()
 
     chinese = new_operator(browser, balancer_url, "zh", has_mouse=False, width=390, theme="dark")
@@ -509,6 +725,7 @@ def perform_common_tasks(operator, rid):
     adds_edits_rotates_and_revokes_a_client(operator)
     adds_an_app_changes_its_secret_and_removes_it(operator)
     checks_every_view_at_every_width(operator)
+    sees_the_view_below_many_long_alarms(operator)
     logs_out_and_in_as_an_observer(operator)
 
 

@@ -4,7 +4,7 @@ import { element } from "./dom.js";
 import { formatList, formatMessage } from "./format.js";
 import { t } from "./language.js";
 import { render } from "./render.js";
-import { expireResources, request, RequestError, withQuery } from "./requests.js";
+import { expireResources, request, RequestError, updateResource, withQuery } from "./requests.js";
 import { button, notice, small } from "./widgets.js";
 
 export const dialog = document.querySelector("dialog");
@@ -25,7 +25,8 @@ dialog.oncancel = event => {
 export function showDialog(title, ...content) {
   dialog.replaceChildren(element("div", element("h2", { id: "dialog-title", tabindex: -1 }, title), content));
   if (!dialog.open) dialog.showModal();
-  const first = dialog.querySelector("input:not([type=radio]), input:checked") ?? dialog.querySelector("h2");
+  const firstInput = dialog.querySelector("input:enabled:not([type=radio]), input:enabled:checked");
+  const first = firstInput ?? dialog.querySelector("h2");
   first.focus();
 }
 
@@ -52,6 +53,7 @@ export function pendingNotice(pending = []) {
  * Opens a form. `submit(values, isForced)` sends it and shows the result. A `RequestError` keeps the form open.
  *
  * `onChange(form)` runs at the start and after every input, to show the fields that apply.
+ * `values` omits hidden fields.
  */
 export function showForm({ title, content, submitLabel, isDangerous, submit, onChange }) {
   const submitButton = element(`button.${isDangerous ? "danger" : "primary"}`, { type: "submit" }, submitLabel);
@@ -115,6 +117,7 @@ function showErrors(form, error, force) {
   }
   const first = form.querySelector("[aria-invalid]") ?? formError;
   first.focus();
+  first.scrollIntoView({ block: "center" });
 }
 
 function errorText(error) {
@@ -133,7 +136,7 @@ function fieldFor(form, key) {
 
 function showFieldError(field, message) {
   field.querySelector(".field-errors").append(element("p", formatMessage(message)));
-  field.querySelector("input").setAttribute("aria-invalid", "true");
+  field.querySelector("input:enabled")?.setAttribute("aria-invalid", "true");
   field.closest("details")?.setAttribute("open", "");
 }
 
@@ -153,28 +156,76 @@ export function textField(name, label, hint, attributes = {}) {
     ...attributes,
   });
   const caption = element("label", { for: id }, label);
-  return element("div.field", { "data-name": name }, caption, input, fieldNotes(name, hint));
+  return element("fieldset.field", { "data-name": name }, caption, input, fieldNotes(name, hint));
 }
 
-/** Radio buttons or checkboxes. `choices` are `[value, label, hint]`, and `chosen` is a list of values. */
-export function choiceField(type, name, legend, choices, chosen) {
-  const boxes = choices.map(([value, label, hint]) => {
+export function secretField(name, label, hint) {
+  // Without "new-password", a password manager would fill in the console's login key.
+  return textField(name, label, hint, { type: "password", autocomplete: "new-password" });
+}
+
+export function listField(name, label, hint, items, placeholder) {
+  return textField(name, label, hint, { value: items?.join(", "), placeholder });
+}
+
+/** Radio buttons or checkboxes. `choices` are `[value, label, description]`, and `chosen` is a list of values. */
+export function choiceField(type, name, legend, choices, chosen, hint) {
+  const boxes = choices.map(([value, label, description]) => {
     const checked = chosen.includes(value);
     const input = element("input", { type, name, value, checked, "aria-describedby": `notes-${name}` });
-    return element("label.choice", input, element("span", label, hint && small(hint)));
+    return element("label.choice", input, element("span", label, description && small(description)));
   });
   const list = element("div.choices", boxes);
-  return element("fieldset.field", { "data-name": name }, element("legend", legend), list, fieldNotes(name));
+  return element("fieldset.field", { "data-name": name }, element("legend", legend), list, fieldNotes(name, hint));
 }
 
+/** Folds away the less common fields. Pass `isOpen` if one of them is set, so that it is not overlooked. */
+export function advancedFields(isOpen, ...fields) {
+  return element("details", { open: Boolean(isOpen) }, element("summary", t("Advanced", "高级设置")), fields);
+}
+
+/** A hidden field keeps its input, but is not submitted. */
 export function showField(form, name, isShown) {
-  form.querySelector(`.field[data-name="${name}"]`).hidden = !isShown;
+  const field = form.querySelector(`.field[data-name="${name}"]`);
+  field.hidden = !isShown;
+  field.disabled = !isShown;
 }
 
-/** Splits input at commas and spaces. Returns null for an empty list, which resets the setting in a merge patch. */
-export function parseList(text) {
-  const items = text.split(/[\s,，、]+/).filter(Boolean);
+/** Shows or hides one radio button or checkbox. */
+export function showChoice(form, name, value, isShown) {
+  form.querySelector(`[name="${name}"][value="${value}"]`).disabled = !isShown;
+}
+
+/** A field's text. Returns null if it is empty or hidden, which resets the setting in a merge patch. */
+export function textValue(values, name) {
+  return values.get(name)?.trim() || null;
+}
+
+/** Like `textValue`, for checkboxes or for items that are separated by commas or spaces. */
+export function listValue(values, name) {
+  const items = values.getAll(name).join(" ").split(/[\s,，、]+/).filter(Boolean);
   return items.length > 0 ? items : null;
+}
+
+/** Returns undefined for an empty or hidden field, so that a merge patch keeps the stored secret. */
+export function secretValue(values, name) {
+  return textValue(values, name) ?? undefined;
+}
+
+/** Patches an app or a client. Fails if `entry` has changed since it was loaded, rather than undoing that change. */
+export async function editEntry(path, entry, patch) {
+  try {
+    const saved = await request("PUT", path, patch, { "If-Match": `"${entry.version}"` });
+    // Otherwise a form that is opened before the next poll would start from the old version.
+    updateResource(path, saved);
+    return saved;
+  } catch (error) {
+    if (error.status !== 412) throw error;
+    throw new RequestError(t(
+      "Nothing was saved, because the settings changed after this form loaded them. Close it and try again.",
+      "配置已在别处被修改，本次未保存。请关闭表单后重新编辑。",
+    ), error.status);
+  }
 }
 
 /** Creates an app or a client. A name conflict is reported as an error on the `nameKey` field. */

@@ -136,6 +136,13 @@ async function load(entry, path) {
   scheduleRender();
 }
 
+/** Replaces the cached data for `path`. */
+export function updateResource(path, data) {
+  for (const entry of resources.values()) {
+    if (entry.path === path) entry.data = data;
+  }
+}
+
 /** Makes the next render reload every resource. */
 export function expireResources() {
   for (const entry of resources.values()) {

@@ -64,12 +64,7 @@ export function handleRouteChange() {
   focusView();
 }
 
-/** Focuses the view's heading, and scrolls to it if the banner fills much of the screen, as it does on a phone. */
 export function focusView() {
-  const heading = document.querySelector("h1");
   scrollTo(0, 0);
-  heading?.focus({ preventScroll: true });
-  if (heading?.getBoundingClientRect().top > innerHeight * 0.4) {
-    heading.scrollIntoView();
-  }
+  document.querySelector("h1")?.focus();
 }

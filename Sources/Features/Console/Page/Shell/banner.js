@@ -1,18 +1,26 @@
 // The banner above every view, which lists current problems and how to fix them.
 
 import { element } from "../Parts/dom.js";
-import { formatDuration, formatMessage } from "../Parts/format.js";
+import { formatDuration, formatList, formatMessage } from "../Parts/format.js";
 import { appLabel, ownerOf } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
 import { canEdit } from "../Parts/permissions.js";
+import { render } from "../Parts/render.js";
 import { callsHref, href } from "../Parts/route.js";
 import { status, statusError, statusUpdatedAt } from "../Parts/status.js";
-import { button, link, outdatedNote } from "../Parts/widgets.js";
+import { button, icon, link, outdatedNote } from "../Parts/widgets.js";
 import { refreshButton, showChangeSecret } from "../Views/appForms.js";
 import { subscribersLink } from "../Views/callbacks.js";
 
 const TRAFFIC_PROBLEMS = ["quota-exceeded", "calls-failing"];
 const WRONG_SECRET_ERRCODES = [40001, 40125];
+
+let isExpanded = false;
+
+// A link in the banner leads to a view, which the expanded banner would push off the screen.
+addEventListener("hashchange", () => {
+  isExpanded = false;
+});
 
 /** Returns at least one problem, most serious first. */
 export function currentProblems() {
@@ -31,27 +39,48 @@ function connectionProblem() {
   return { level: "critical", summary: statusError.status ? statusError.message : unreachable, advice };
 }
 
-/** Expands only the most serious problem, so that the view stays visible. */
+/** Renders every problem in full. Until the user expands it, the style sheet shows only as much as fits the screen. */
 export function banner() {
-  const [mostSerious, ...others] = currentProblems();
-  const headline = element("h2", { "aria-live": "polite" }, formatMessage(mostSerious.summary));
-  const note = !mostSerious.app_count && element("p", tokenSummary());
-  const first = element(`article.${mostSerious.level}`, headline, note, problemDetails(mostSerious));
-  return element("section", { id: "problems", "aria-label": t("Health", "运行状况") }, first, others.map(otherProblem));
+  const problems = currentProblems();
+  const isCollapsible = Boolean(status) && problems[0].level !== "healthy";
+  return element(
+    isCollapsible && !isExpanded ? "section.collapsed" : "section",
+    { id: "problems", "aria-label": t("Health", "运行状况") },
+    problems.map(problemCard),
+    isCollapsible && expandButton(problems),
+  );
 }
 
-function otherProblem(problem) {
-  const key = `${problem.code} ${problem.errcode} ${problem.apps[0]?.appid}`;
-  const summary = element("summary", formatMessage(problem.summary));
-  return element(`details.${problem.level}`, { key }, summary, element("div", problemDetails(problem)));
+function problemCard(problem, index) {
+  const isFirst = index === 0;
+  const headline = element("h2", { "aria-live": isFirst && "polite" }, formatMessage(problem.summary));
+  const note = isFirst && !problem.app_count && tokenSummary();
+  const apps = problem.app_count > 0 && element("p.brief", formatList(problem.apps.map(appLabel)));
+  const details = element("div.details", note && element("p", note), problemDetails(problem));
+  // A screen reader announces a new first problem only if its element stays the same.
+  const key = isFirst ? "first" : `${problem.code} ${problem.subject} ${problem.errcode} ${problem.apps[0]?.appid}`;
+  return element(`article.${problem.level}`, { key }, headline, apps, details);
+}
+
+function expandButton(problems) {
+  function onclick() {
+    isExpanded = !isExpanded;
+    render();
+    scrollTo(0, 0);
+  }
+  const count = problems.length;
+  const invitation = count > 1
+    ? t(`Show all ${count} problems and what to do`, `查看全部 ${count} 个问题和处理方法`)
+    : t("Show details and what to do", "查看详情和处理方法");
+  const attributes = { type: "button", onclick, "aria-expanded": String(isExpanded) };
+  const arrow = icon(isExpanded ? "M4 10l4-4l4 4" : "M4 6l4 4l4-4");
+  return element(`button.${problems[0].level}`, attributes, isExpanded ? t("Show less", "收起") : invitation, arrow);
 }
 
 function tokenSummary() {
   if (statusError) return status && outdatedNote(statusUpdatedAt);
   const hasEveryToken = status.ready && status.counters.seconds_left > 0;
-  if (!hasEveryToken) return null;
-  if (status.level === "healthy") return t("Every app has a valid token.", "所有应用的 token 均有效。");
-  return t("Callers are still getting tokens.", "业务目前仍能正常获取 token。");
+  return hasEveryToken && t("All tokens are valid.", "所有 token 均有效。");
 }
 
 function problemDetails(problem) {
@@ -68,7 +97,7 @@ function problemDetails(problem) {
 function affectedApp(app, problem) {
   const name = link(href("apps", ownerOf(app.appid)), element("b", appLabel(app)));
   if (TRAFFIC_PROBLEMS.includes(problem.code)) {
-    return element("p.affected", { key: app.appid }, name, trafficLinks(app, problem));
+    return element("p.affected", { key: app.appid }, name, element("span.actions", trafficLinks(app)));
   }
   const wait = formatDuration(app.next_attempt_seconds);
   const willRetry = app.error && app.next_attempt_seconds > 0;
@@ -89,7 +118,7 @@ function secretButton(app) {
   return isOffered && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app));
 }
 
-function trafficLinks({ appid }, problem) {
+function trafficLinks({ appid }) {
   const calls = callsHref({ appid, failed: true });
   return [
     element("a.button", { href: href("apps", appid) }, t("Usage by client", "查看各客户端用量")),

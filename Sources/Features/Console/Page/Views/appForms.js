@@ -1,7 +1,8 @@
-// Adding and removing an app, changing its secret, and forcing a refresh.
+// Adding, importing, editing and removing an app, changing its secret, and forcing a refresh.
 
 import {
-  addEntry, adminPath, choiceField, requiredName, showField, showForm, showOutcome, textField,
+  addEntry, adminPath, advancedFields, choiceField, editEntry, listField, listValue, requiredName, secretField,
+  secretValue, showChoice, showField, showForm, showOutcome, textField, textValue,
 } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
 import { formatDuration } from "../Parts/format.js";
@@ -10,67 +11,167 @@ import { t } from "../Parts/language.js";
 import { canOperate } from "../Parts/permissions.js";
 import { request } from "../Parts/requests.js";
 import { href } from "../Parts/route.js";
-import { button } from "../Parts/widgets.js";
+import { status } from "../Parts/status.js";
+import { button, notice } from "../Parts/widgets.js";
 
-function secretField(label) {
-  const hint = t(
+function secretHint() {
+  return t(
     "Verified with WeChat before it is saved, without affecting existing tokens. It will not be shown again.",
     "保存前会先向微信校验，不影响现有 token；保存后不再显示。",
   );
-  // Without "new-password", a password manager would fill in the console's login key.
-  return textField("secret", label, hint, { type: "password", autocomplete: "new-password" });
 }
 
 export function showAddApp() {
-  const tokenTypes = [
-    ["stable", t("Stable", "稳定版"), t("Recommended", "推荐")],
-    ["classic", t("Classic", "普通版"), t("Invalidates other programs' tokens", "会顶掉其他程序获取的 token")],
-  ];
-  const tickets = ["jsapi", "wx_card", "agent_config"].map(name => [name, name]);
+  async function submit(values, isForced) {
+    const appid = requiredName(values, "appid");
+    const app = await addEntry(adminPath("apps", appid, isForced), "appid", appSettings(values));
+    location.hash = href("apps", appid);
+    showOutcome(t(`Added ${appLabel(app)}`, `已添加 ${appLabel(app)}`), t(
+      "Clients with access to all apps can use it now. To grant other clients access, go to Clients.",
+      "可访问全部应用的客户端现在就能使用；其他客户端请到“客户端”页面授权。",
+    ), app.pending);
+  }
+  const defaults = { kind: "official-account", api: "stable" };
   showForm({
     title: t("Add an app", "添加应用"),
     submitLabel: t("Add app", "添加"),
-    content: [
-      choiceField("radio", "kind", t("Kind", "类型"), Object.entries(appKinds()), ["official-account"]),
-      textField("appid", "AppID", t("For WeCom, any name you choose.", "企业微信应用可填写自定义名称。")),
-      textField("corpid", t("Corp ID", "企业 ID")),
-      secretField("AppSecret"),
-      textField("name", t("Name (optional)", "名称（选填）"), t("Shown here and in alarms.", "显示在控制台和告警里。")),
-      choiceField("radio", "api", t("Token type", "token 类型"), tokenTypes, ["stable"]),
-      choiceField("checkbox", "tickets", t("Tickets to manage", "同时维护的 ticket"), tickets, []),
-    ],
-    onChange: updateAppFields,
-    submit: addApp,
+    content: appFields(defaults),
+    onChange: form => updateAppFields(form, defaults),
+    submit,
   });
 }
 
-function updateAppFields(form) {
-  const isWeCom = form.elements.kind.value === "wecom";
-  showField(form, "corpid", isWeCom);
-  showField(form, "api", !isWeCom);
-  form.querySelector("[value=wx_card]").disabled = isWeCom;
-  form.querySelector("[value=agent_config]").disabled = !isWeCom;
+export function showEditApp(app) {
+  async function submit(values, isForced) {
+    const saved = await editEntry(adminPath("apps", app.appid, isForced), app, appSettings(values));
+    const text = t("No restart or reload is needed.", "无需重启或重新加载。");
+    showOutcome(t(`Saved ${appLabel(saved)}`, `已保存 ${appLabel(saved)}`), text, saved.pending);
+  }
+  showForm({
+    title: t(`Edit ${appLabel(app)}`, `编辑 ${appLabel(app)}`),
+    submitLabel: t("Save", "保存"),
+    content: appFields(app),
+    onChange: form => updateAppFields(form, app),
+    submit,
+  });
 }
 
-async function addApp(values, isForced) {
-  const appid = requiredName(values, "appid");
-  const body = {
+function appFields(app) {
+  const isNew = !app.appid;
+  const tokenTypes = [
+    ["stable", t("Stable", "稳定版"), t("Recommended", "推荐")],
+    ["classic", t("Classic", "普通版"), t("Invalidates other programs' tokens", "会顶掉其他程序获取的 token")],
+    ["", t("WeCom token", "企业微信 token")],
+    ["none", t("None", "不获取"), t("For logins or callbacks only", "仅用于登录或回调")],
+  ];
+  const tickets = ["jsapi", "wx_card", "agent_config"].map(name => [name, name]);
+  const nameHint = t("Shown here and in alarms.", "显示在控制台和告警里。");
+  return [
+    choiceField("radio", "kind", t("Kind", "类型"), Object.entries(appKinds()), [app.kind]),
+    isNew && textField("appid", "AppID", t("For WeCom, any name you choose.", "企业微信应用可填写自定义名称。")),
+    textField("corpid", t("Corp ID", "企业 ID"), null, { value: app.corpid }),
+    textField("name", t("Name (optional)", "名称（选填）"), nameHint, { value: app.name }),
+    choiceField("radio", "api", t("Token type", "token 类型"), tokenTypes, [app.api ?? ""]),
+    notice("warning", { id: "token-warning", role: "status" }, t(
+      "Token reads and gateway calls for this app will fail. Its tickets, JS-SDK domains and mirrors will be removed.",
+      "保存后，该应用的 token 读取和网关调用都会失败，ticket、JS 安全域名和 Redis 镜像的配置也会删除。",
+    )),
+    secretField("secret", "AppSecret", app.has_secret ? t("Leave empty to keep it.", "留空表示不修改。") : secretHint()),
+    choiceField("checkbox", "tickets", t("Tickets to manage", "同时维护的 ticket"), tickets, app.tickets ?? []),
+    advancedAppFields(app),
+  ];
+}
+
+function advancedAppFields({ "js-domains": domains, "drop-in": dropIn, publish }) {
+  const domainsHint = t(
+    "The hosts that /jssdk/config signs for, separated by commas. Leave empty to allow all.",
+    "/jssdk/config 只为这些域名签名，用逗号分隔；留空表示不限。",
+  );
+  const acceptSecret = [
+    "appsecret",
+    t("Accept the AppSecret too", "也接受 AppSecret"),
+    t("For programs that do not have a client key yet", "适用于还没有换用客户端密钥的程序"),
+  ];
+  const deleteSecret = ["yes", t("Delete it", "删除"), t("Logins will stop working", "删除后用户将无法登录")];
+  // The app's own mirrors come first, so that saving does not reorder them.
+  const presets = new Set([...publish ?? [], "seed", "silenceper", "wechatpy", "wxjava-ma", "wxjava-mp"]);
+  const mirrors = [...presets].map(name => [name, name]);
+  const mirrorsHint = t(
+    "Also writes the unencrypted token to the Redis keys that these programs read.",
+    "把明文 token 同时写入这些程序读取的 Redis 键。",
+  );
+  return advancedFields(
+    domains || dropIn || publish,
+    listField("js-domains", t("JS-SDK domains", "JS 安全域名"), domainsHint, domains, "m.example.com"),
+    choiceField("checkbox", "drop-in", t("Drop-in paths", "兼容接口"), [acceptSecret], [dropIn]),
+    choiceField("checkbox", "publish", t("Redis mirrors", "Redis 镜像"), mirrors, publish ?? [], mirrorsHint),
+    choiceField("checkbox", "delete-secret", t("Stored AppSecret", "已保存的 AppSecret"), [deleteSecret], []),
+  );
+}
+
+function updateAppFields(form, app) {
+  const { kind, api } = form.elements;
+  const isWeCom = kind.value === "wecom";
+  showField(form, "corpid", isWeCom);
+  showChoice(form, "tickets", "wx_card", !isWeCom);
+  showChoice(form, "tickets", "agent_config", isWeCom);
+  showChoice(form, "api", "stable", !isWeCom);
+  showChoice(form, "api", "classic", !isWeCom);
+  showChoice(form, "api", "", isWeCom);
+  const isTypeHidden = !new FormData(form).has("api");
+  if (isTypeHidden) api.value = isWeCom ? "" : app.api ?? "stable";
+
+  const hasToken = api.value !== "none";
+  showField(form, "tickets", hasToken);
+  showField(form, "js-domains", hasToken);
+  showField(form, "publish", hasToken && !isWeCom && status.cluster);
+  showField(form, "delete-secret", !hasToken && app.has_secret);
+  const deletesSecret = new FormData(form).has("delete-secret");
+  showField(form, "secret", !deletesSecret);
+  showField(form, "drop-in", !deletesSecret);
+  form.elements.secret.placeholder = hasToken ? "" : t("Needed only for logins", "不用登录可以不填");
+  const hadToken = app.appid && app.api !== "none";
+  form.querySelector("#token-warning").hidden = hasToken || !hadToken;
+}
+
+/** The form as a merge patch, in which null resets a key. The callback has its own forms. */
+function appSettings(values) {
+  return {
     kind: values.get("kind"),
-    secret: values.get("secret").trim() || undefined,
-    name: values.get("name").trim() || undefined,
-    tickets: values.getAll("tickets"),
+    corpid: textValue(values, "corpid"),
+    name: textValue(values, "name"),
+    api: textValue(values, "api"),
+    secret: values.has("delete-secret") ? null : secretValue(values, "secret"),
+    tickets: listValue(values, "tickets"),
+    "js-domains": listValue(values, "js-domains"),
+    "drop-in": textValue(values, "drop-in"),
+    publish: listValue(values, "publish"),
   };
-  if (body.kind === "wecom") {
-    body.corpid = values.get("corpid").trim() || undefined;
-  } else {
-    body.api = values.get("api");
+}
+
+export function showImportApp(app) {
+  async function submit() {
+    const { pending } = await request("POST", `${adminPath("apps", app.appid)}/import`);
+    showOutcome(t(`Imported ${appLabel(app)}`, `已导入 ${appLabel(app)}`), t(
+      "You can now edit it here, and delete it from each node's configuration file or environment.",
+      "现在可以在控制台里修改该应用，各节点配置文件或环境变量里的原配置可以删除。",
+    ), pending);
   }
-  const app = await addEntry(adminPath("apps", appid, isForced), "appid", body);
-  location.hash = href("apps", appid);
-  showOutcome(t(`Added ${appLabel(app)}`, `已添加 ${appLabel(app)}`), t(
-    "Clients with access to all apps can use it now. To grant other clients access, go to Clients.",
-    "可访问全部应用的客户端现在就能使用；其他客户端请到“客户端”页面授权。",
-  ), app.pending);
+  showForm({
+    title: t(`Import ${appLabel(app)}?`, `导入 ${appLabel(app)}？`),
+    submitLabel: t("Import", "导入"),
+    content: [
+      element("p", t(
+        "This lets you change the app here and with commands. It keeps its settings, secrets and current token.",
+        "导入后可以通过控制台和命令修改该应用。现有配置、密钥和 token 保持不变，不影响业务。",
+      )),
+      notice("warning", t(
+        "Its entry in the configuration file or the environment will be ignored, even if you remove the app later.",
+        "配置文件或环境变量里的原配置将不再生效，即使以后删除该应用也不会恢复。",
+      )),
+    ],
+    submit,
+  });
 }
 
 export function showChangeSecret(app) {
@@ -83,7 +184,7 @@ export function showChangeSecret(app) {
   showForm({
     title: t(`Change the secret of ${appLabel(app)}`, `更换 ${appLabel(app)} 的 AppSecret`),
     submitLabel: t("Change secret", "更换"),
-    content: secretField(t("New AppSecret", "新的 AppSecret")),
+    content: secretField("secret", t("New AppSecret", "新的 AppSecret"), secretHint()),
     submit,
   });
 }
@@ -92,7 +193,7 @@ export function showRemoveApp(app) {
   async function submit(values, isForced) {
     const { pending } = await request("DELETE", adminPath("apps", app.appid, isForced));
     location.hash = href("apps");
-    const text = t("Its token is no longer served or refreshed.", "已停止提供和刷新该应用的 token。");
+    const text = t("Requests for this app are now rejected.", "已停止为该应用提供服务。");
     showOutcome(t(`Removed ${appLabel(app)}`, `已删除 ${appLabel(app)}`), text, pending);
   }
   showForm({
@@ -100,8 +201,8 @@ export function showRemoveApp(app) {
     submitLabel: t("Remove", "删除"),
     isDangerous: true,
     content: element("p", t(
-      "Programs that use this app will fail immediately. To add it again, you will need its AppSecret.",
-      "使用该应用的程序会立即报错。重新添加时需要再次填写 AppSecret。",
+      "Programs that use this app will fail immediately. To add it again, you will need its secrets.",
+      "使用该应用的程序会立即报错。重新添加时需要再次填写密钥。",
     )),
     submit,
   });

@@ -15,17 +15,18 @@ import {
   badge, button, card, choiceFilter, code, descriptionList, empty, filterText, link, loaded, notice, PAGE_SIZE, pager,
   progressBar, small, table, textFilter, viewHeader,
 } from "../Parts/widgets.js";
-import { refreshButton, showAddApp, showChangeSecret, showRemoveApp } from "./appForms.js";
+import { refreshButton, showAddApp, showChangeSecret, showEditApp, showImportApp, showRemoveApp } from "./appForms.js";
 import { callbackCard } from "./callbackForms.js";
 
 function tokenTypeName(credential) {
   const names = { stable: t("Stable token", "稳定版 token"), classic: t("Classic token", "普通版 token") };
+  if (credential.type === "none") return t("Logins or callbacks only", "仅用于登录或回调");
   if (credential.type === "ticket") return `${credential.appid.split("#")[1]} ticket`;
   return names[credential.type] ?? t("WeCom token", "企业微信 token");
 }
 
 /** The tone and label for the most serious problem with a token or ticket. */
-function credentialState({ appid, state }) {
+function credentialState({ appid, type, state }) {
   if (state === "missing") return ["critical", t("Unavailable", "不可用")];
   if (state === "failing") return ["warning", t("Refresh failing", "刷新失败")];
   if (state === "in-doubt") return ["warning", t("In doubt", "待确认")];
@@ -33,6 +34,7 @@ function credentialState({ appid, state }) {
   const [quota] = problemsAbout(appid, "quota-exceeded");
   if (quota) return [quota.level, quotaState(quota)];
   if (problemsAbout(appid, "calls-failing").length > 0) return ["critical", t("Calls failing", "调用失败")];
+  if (type === "none") return ["", t("No token needed", "无需 token")];
   return ["healthy", t("Healthy", "正常")];
 }
 
@@ -42,10 +44,14 @@ function stateCell(credential) {
 }
 
 function timeLeftCell(credential) {
-  if (credential.state === "missing") return "–";
+  if (credential.type === "none" || credential.state === "missing") return "–";
   const tone = credential.state === "healthy" ? "healthy" : "warning";
   const bar = progressBar(tone, credential.seconds_left, credential.lifetime_seconds);
   return [credential.type === "ticket" && "≥ ", formatDuration(credential.seconds_left), bar];
+}
+
+function refreshCountCell(credential) {
+  return credential.type === "none" ? "–" : credential.rotations_today;
 }
 
 export function appsView() {
@@ -62,7 +68,7 @@ export function appsView() {
     textFilter("search", t("Name, appid or errcode", "名称、appid 或 errcode"), "grow"),
     choiceFilter("sort", t("Sort", "排序"), orders),
   );
-  const subtitle = t("The WeChat accounts whose tokens wxkeeper manages.", "已托管的公众号、小程序和企业微信应用。");
+  const subtitle = t("The WeChat accounts that wxkeeper manages.", "已托管的公众号、小程序和企业微信应用。");
   return [
     viewHeader(t("Apps", "应用"), subtitle, canEdit() && button(t("Add app", "添加应用"), showAddApp, "primary")),
     card("apps", null, null, toolbar, loaded(resource("apps", path, 4000), appTable)),
@@ -79,7 +85,7 @@ function appTable({ apps, listing }) {
     { title: t("Status", "状态"), cell: stateCell },
     { title: t("Kind", "类型"), cell: app => [appKinds()[app.kind], small(tokenTypeName(app))] },
     { title: t("Time left", "剩余时间"), cell: timeLeftCell },
-    { title: t("Refreshes today", "今日刷新次数"), cell: app => app.rotations_today, style: "figure" },
+    { title: t("Refreshes today", "今日刷新次数"), cell: refreshCountCell, style: "figure" },
   ];
   return [table(apps, app => app.appid, columns), pager(listing)];
 }
@@ -99,7 +105,9 @@ export function appView(appid) {
     app?.name ?? appNames.get(appid) ?? appid,
     subtitle,
     element("a.button", { href: callsHref({ appid }) }, t("View calls", "查看调用")),
-    isEditable && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app)),
+    app?.source === "file" && canEdit() && button(t("Import", "导入"), () => showImportApp(app)),
+    isEditable && button(t("Edit", "编辑"), () => showEditApp(app)),
+    isEditable && app.has_secret && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app)),
     isEditable && button(t("Remove", "删除"), () => showRemoveApp(app), "risky"),
   );
   return [
@@ -118,12 +126,15 @@ export function appView(appid) {
 function tokenTable(found, appid) {
   const credentials = found.filter(credential => ownerOf(credential.appid) === appid);
   if (credentials.length === 0) return empty(t("No token to show.", "没有可显示的 token。"));
+  if (credentials[0].type === "none") {
+    return element("p.aside", t("This app is for logins or callbacks only, so it needs none.", "仅用于登录或回调，无需 token。"));
+  }
   const failure = credentials.find(credential => credential.error)?.error;
   const columns = [
     { title: t("Type", "类型"), cell: tokenTypeCell, style: "wide" },
     { title: t("Status", "状态"), cell: stateCell },
     { title: t("Time left", "剩余时间"), cell: timeLeftCell },
-    { title: t("Refreshes today", "今日刷新次数"), cell: credential => credential.rotations_today },
+    { title: t("Refreshes today", "今日刷新次数"), cell: refreshCountCell },
     { cell: refreshButton, style: "figure" },
   ];
   return [failure && notice("warning", formatMessage(failure.summary)), table(credentials, row => row.appid, columns)];
@@ -138,7 +149,9 @@ function appDetails(app) {
   const list = descriptionList(
     [t("Kind", "类型"), appKinds()[app.kind]],
     [t("Corp ID", "企业 ID"), app.corpid && code(app.corpid)],
-    [t("Tickets", "ticket"), formatList(app.tickets ?? []) || t("None", "无")],
+    ["AppSecret", app.has_secret ? t("Stored", "已保存") : t("Not set, so logins are off", "未设置，不支持用户登录")],
+    [t("API server", "接口地址"), app["base-url"] && code(app["base-url"])],
+    [t("Tickets", "ticket"), app.tickets?.length > 0 && formatList(app.tickets)],
     [t("JS-SDK domains", "JS 安全域名"), app["js-domains"] && formatList(app["js-domains"])],
     [t("Drop-in paths", "兼容接口"), app["drop-in"] && t("Accept the AppSecret too", "也接受 AppSecret")],
     [t("Redis mirrors", "Redis 镜像"), app.publish && formatList(app.publish.flatMap(mirrorNames))],

@@ -80,7 +80,7 @@ export function subscriberCell({ id, url, client, replies, types = [], removed }
 }
 
 /** Who added the subscriber, or last changed its destination. */
-function originCell({ set_by: author, set_at: time, removed }) {
+export function originCell({ set_by: author, set_at: time, removed }) {
   if (removed) return "–";
   return author ? [author, small(formatTime(time))] : t("Configuration file", "配置文件");
 }

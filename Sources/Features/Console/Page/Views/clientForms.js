@@ -1,9 +1,10 @@
 // Adding, editing and revoking a client, and rotating its key.
 
 import {
-  addEntry, adminPath, choiceField, fieldError, parseList, requiredName, showField, showForm, showOutcome, textField,
+  addEntry, adminPath, advancedFields, choiceField, editEntry, fieldError, listField, listValue, requiredName,
+  showField, showForm, showOutcome, textField, textValue,
 } from "../Parts/dialog.js";
-import { element } from "../Parts/dom.js";
+import { element, patch } from "../Parts/dom.js";
 import { timeAgo } from "../Parts/format.js";
 import { ownerOf } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
@@ -16,16 +17,25 @@ import { lastUse } from "./keys.js";
 import { showNewKey } from "./newKey.js";
 
 const LIMIT_NAMES = ["reads", "reports", "calls"];
+const APP_PERMISSIONS = ["read", "refresh", "call", "login", "listen"];
+
+/** The same presets as `wxkeeper client add --role`. Only the permissions are stored. */
+const ROLES = {
+  token: ["read", "refresh", "login"],
+  gateway: ["call", "login"],
+  monitor: ["observe"],
+  admin: ["admin"],
+};
 
 export function showAddClient() {
+  const defaults = { apps: [], can: ROLES.token };
   async function submit(values) {
     const id = requiredName(values, "id");
-    const client = await addEntry(adminPath("clients", id), "id", clientSettings(values));
+    const client = await addEntry(adminPath("clients", id), "id", clientSettings(values, defaults));
     location.hash = href("clients", id);
     showNewKey(t(`Added ${id}`, `已添加 ${id}`), client);
   }
   const hint = t("One client for each program, such as shop-backend.", "建议每个程序单独建一个，例如 shop-backend。");
-  const defaults = { apps: [], can: ["read", "refresh"] };
   showForm({
     title: t("Add a client", "添加客户端"),
     submitLabel: t("Add client", "添加"),
@@ -38,11 +48,11 @@ export function showAddClient() {
 export function showEditClient(client) {
   async function submit(values, isForced) {
     const path = adminPath("clients", client.id, isForced);
-    const settings = clientSettings(values);
+    const settings = clientSettings(values, client);
     // The form shows the default limits too. Sending them back would record a spurious change in the history.
     const keepsLimits = LIMIT_NAMES.every(name => settings.limits[name] === (client.limits[name] ?? null));
     if (keepsLimits) delete settings.limits;
-    const { pending } = await request("PUT", path, settings, { "If-Match": `"${client.version}"` });
+    const { pending } = await editEntry(path, client, settings);
     showOutcome(t(`Saved ${client.id}`, `已保存 ${client.id}`), t("Its key stays the same.", "密钥保持不变。"), pending);
   }
   showForm({
@@ -54,11 +64,25 @@ export function showEditClient(client) {
   });
 }
 
+function roleOf(permissions) {
+  const matches = preset => preset.length === permissions.length && preset.every(name => permissions.includes(name));
+  return Object.keys(ROLES).find(role => matches(ROLES[role])) ?? "custom";
+}
+
 function clientFields(client) {
+  const roles = [
+    ["token", t("Token", "获取 token"), t("Calls WeChat directly", "程序自己调用微信")],
+    ["gateway", t("Gateway", "走网关"), t("Calls via wxkeeper", "由 wxkeeper 转发")],
+    ["monitor", t("Monitor", "监控"), t("Status and metrics", "查看状态和指标")],
+    ["admin", t("Admin", "管理员"), t("Full access", "拥有全部权限")],
+    ["custom", t("Custom", "自定义"), t("Choose permissions", "逐项选择权限")],
+  ];
   const scopes = [["some", t("Selected apps", "指定应用")], ["all", t("All current and future apps", "全部应用（含以后添加的）")]];
   const hasAllApps = client.apps === "all";
   return [
+    choiceField("radio", "role", t("Role", "角色"), roles, [roleOf(client.can)]),
     choiceField("checkbox", "can", t("Permissions", "权限"), allPermissions(), client.can),
+    notice("accent", { id: "access-note", role: "status" }),
     choiceField("radio", "scope", t("Apps", "可访问的应用"), scopes, [hasAllApps ? "all" : "some"]),
     appsField(hasAllApps ? [] : client.apps),
     restrictionFields(client),
@@ -70,14 +94,15 @@ function appsField(chosen) {
   const label = t("Select apps", "选择应用");
   if (status.listing.pages > 1) {
     const hint = t("Enter appids, separated by commas.", "填写 appid，用逗号分隔。");
-    return textField("apps", label, hint, { value: chosen.join(", ") });
+    return listField("apps", label, hint, chosen);
   }
   const appids = new Set([...status.apps.map(app => ownerOf(app.appid)), ...chosen]);
   const choices = [...appids].sort().map(appid => {
     const name = appNames.get(appid);
     return [appid, name ?? appid, name && appid];
   });
-  return choiceField("checkbox", "apps", label, choices, chosen);
+  const hint = choices.length === 0 && t("No apps yet.", "还没有应用。");
+  return choiceField("checkbox", "apps", label, choices, chosen, hint);
 }
 
 function restrictionFields({ calls, from, limits = {} }) {
@@ -87,48 +112,87 @@ function restrictionFields({ calls, from, limits = {} }) {
     calls: t("Calls per node", "单节点调用上限"),
   };
   const limitFields = LIMIT_NAMES.map(name => {
-    return textField(`limits.${name}`, limitLabels[name], null, { value: limits[name], placeholder: "100/s" });
+    const placeholder = name === "reports" ? "20/s" : t("Unlimited", "不限");
+    const hint = t("Such as 100/s", "如 100/s");
+    return textField(`limits.${name}`, limitLabels[name], hint, { value: limits[name], placeholder });
   });
   const pathsHint = t("Prefixes, separated by commas. Leave empty to allow all.", "路径前缀，用逗号分隔；留空表示不限。");
   const fromHint = t("Addresses or networks. Leave empty to allow all.", "IP 或网段，用逗号分隔；留空表示不限。");
-  const paths = { value: calls?.join(", "), placeholder: "/cgi-bin/message/" };
-  const addresses = { value: from?.join(", "), placeholder: "10.0.0.0/24" };
-  return element(
-    "details",
-    { open: Boolean(calls || from) },
-    element("summary", t("Restrict paths, addresses and rates", "限制接口、来源地址和频率")),
-    textField("calls", t("Allowed paths", "允许的接口"), pathsHint, paths),
-    textField("from", t("Allowed addresses", "允许的来源地址"), fromHint, addresses),
+  return advancedFields(
+    calls || from || limits.reads || limits.calls,
+    listField("calls", t("Allowed paths", "允许的接口"), pathsHint, calls, "/cgi-bin/message/"),
+    listField("from", t("Allowed addresses", "允许的来源地址"), fromHint, from, "10.0.0.0/24"),
     element("div.field-row", limitFields),
   );
 }
 
-function mayCall(permissions) {
-  return permissions.includes("call") || permissions.includes("admin");
+function chosenPermissions(values) {
+  return ROLES[values.get("role")] ?? values.getAll("can");
 }
 
 function updateClientFields(form) {
-  const values = new FormData(form);
-  showField(form, "apps", values.get("scope") === "some");
-  showField(form, "calls", mayCall(values.getAll("can")));
+  showField(form, "can", form.elements.role.value === "custom");
+  const can = chosenPermissions(new FormData(form));
+  // Custom permissions start from the last chosen role.
+  for (const checkbox of form.elements.can) {
+    checkbox.checked = can.includes(checkbox.value);
+  }
+
+  const isAdmin = can.includes("admin");
+  const choosesApps = !isAdmin && form.elements.role.value !== "monitor";
+  showField(form, "scope", choosesApps);
+  showField(form, "apps", choosesApps && form.elements.scope.value === "some");
+  showField(form, "calls", !isAdmin && can.includes("call"));
+  patch(form.querySelector("#access-note"), accessNote(can));
+}
+
+/** Says whether a client with these permissions gets a real token or a pass. */
+function accessNote(can) {
+  if (can.includes("admin")) {
+    return t(
+      "An admin has all apps and all permissions. /token gives it the real token, but an SDK gets a pass.",
+      "管理员可访问全部应用，拥有全部权限。/token 返回真实 token，SDK 拿到的则是通行证。",
+    );
+  }
+  if (can.includes("call") && can.includes("read")) {
+    return t(
+      "An SDK gets a pass, which works only through wxkeeper. /token still gives the program the real token.",
+      "SDK 拿到的是通行证，只能通过 wxkeeper 使用；程序仍可从 /token 读取真实 token。",
+    );
+  }
+  if (can.includes("call")) {
+    return t(
+      "The program gets a pass instead of the token, so it must send all its WeChat calls to wxkeeper.",
+      "程序拿到的是通行证，不能直接调用微信，所有请求都要发给 wxkeeper。",
+    );
+  }
+  if (can.includes("read") || can.includes("refresh")) {
+    return t("The program gets the real token, which works directly at WeChat.", "程序拿到的是真实 token，可以直接调用微信。");
+  }
+  return t("The program gets neither a token nor a pass.", "程序拿不到 token，也拿不到通行证。");
+}
+
+function chosenApps(values, client) {
+  if (values.get("role") === "monitor") return client.apps;
+  if (values.get("scope") === "some") return listValue(values, "apps") ?? [];
+  return "all";
 }
 
 /** The form as a merge patch, in which null resets a key. */
-function clientSettings(values) {
-  const can = values.getAll("can");
-  const chosenApps = parseList(values.getAll("apps").join(" ")) ?? [];
-  const apps = values.get("scope") === "all" ? "all" : chosenApps;
-  const needsApp = can.some(permission => ["read", "refresh", "call", "login", "listen"].includes(permission));
+function clientSettings(values, client) {
+  const can = chosenPermissions(values);
+  const apps = chosenApps(values, client);
+  const needsApp = can.some(permission => APP_PERMISSIONS.includes(permission));
   if (needsApp && apps.length === 0) {
-    throw fieldError("apps", t("These permissions require at least one app.", "所选权限至少需要一个应用。"));
+    throw fieldError("apps", t("Select at least one app.", "请至少选择一个应用。"));
   }
 
-  const rates = LIMIT_NAMES.map(name => [name, values.get(`limits.${name}`).trim() || null]);
+  const rates = LIMIT_NAMES.map(name => [name, textValue(values, `limits.${name}`)]);
   return {
     can,
     apps,
-    calls: mayCall(can) ? parseList(values.get("calls")) : null,
-    from: parseList(values.get("from")),
+    calls: listValue(values, "calls"),
+    from: listValue(values, "from"),
     limits: Object.fromEntries(rates),
   };
 }
@@ -142,7 +206,8 @@ function ownKeyWarning(client) {
 
 export function showRotateKey(client) {
   async function submit(values) {
-    const result = await request("POST", `${adminPath("clients", client.id)}/rotate`, { grace: values.get("grace") });
+    const grace = values.get("grace")?.trim() ?? values.get("period");
+    const result = await request("POST", `${adminPath("clients", client.id)}/rotate`, { grace });
     showNewKey(t(`New key for ${client.id}`, `${client.id} 的新密钥`), result);
   }
   const gracePeriods = [
@@ -151,6 +216,7 @@ export function showRotateKey(client) {
     ["24h", t("In a day", "1 天后")],
     ["168h", t("In a week", "7 天后")],
     ["720h", t("In 30 days", "30 天后")],
+    ["custom", t("Custom", "自定义")],
   ];
   showForm({
     title: t(`Rotate the key for ${client.id}`, `更换 ${client.id} 的密钥`),
@@ -160,9 +226,11 @@ export function showRotateKey(client) {
         "Both keys work until the old one expires. The console shows which programs still use it.",
         "旧密钥失效前，新旧密钥都能使用。控制台会列出仍在使用旧密钥的程序。",
       )),
-      choiceField("radio", "grace", t("Old key expires", "旧密钥何时失效"), gracePeriods, ["24h"]),
+      choiceField("radio", "period", t("Old key expires", "旧密钥何时失效"), gracePeriods, ["24h"]),
+      textField("grace", t("Expires after", "保留时长"), t("Such as 15m or 36h, up to 720h.", "如 15m、36h，最长 720h。")),
       ownKeyWarning(client),
     ],
+    onChange: form => showField(form, "grace", form.elements.period.value === "custom"),
     submit,
   });
 }

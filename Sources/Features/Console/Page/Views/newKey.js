@@ -35,16 +35,17 @@ export function showNewKey(title, client) {
 function snippetsFor(client) {
   const can = permission => client.can.includes(permission) || client.can.includes("admin");
   const appid = exampleAppID(client);
-  const kind = status.apps.find(app => app.appid === appid)?.kind;
+  const { kind, type } = status.apps.find(app => app.appid === appid) ?? {};
   const setup = { url: BASE_URL.slice(0, -1), key: client.key, appid, kind };
   const isWeCom = kind === "wecom";
+  const hasToken = type !== "none";
 
   const snippets = [];
-  if (can("call")) {
+  if (hasToken && can("call")) {
     snippets.push(gatewayCurl(setup, client), ...(isWeCom ? weComGatewaySnippets(setup) : gatewaySnippets(setup)));
   }
-  if (can("read")) snippets.push(tokenCurl(setup));
-  if (can("read") && can("refresh")) snippets.push(...hookSnippets(setup));
+  if (hasToken && can("read")) snippets.push(tokenCurl(setup));
+  if (hasToken && can("read") && can("refresh")) snippets.push(...hookSnippets(setup));
   if (can("login") && !isWeCom) snippets.push(loginCurl(setup));
   if (can("observe")) snippets.push(commandSnippet(setup));
   return snippets;
@@ -52,7 +53,8 @@ function snippetsFor(client) {
 
 function exampleAppID(client) {
   if (client.apps !== "all") return client.apps[0] ?? "APPID";
-  return status.counters.apps === 1 ? ownerOf(status.apps[0].appid) : "APPID";
+  const appids = new Set(status.apps.map(app => ownerOf(app.appid)));
+  return appids.size === 1 ? [...appids][0] : "APPID";
 }
 
 function curl({ url, key }, path) {

@@ -56,10 +56,11 @@ function tile(target, title, value, note, tone = "") {
 function tokenTile() {
   const { seconds_left: left, apps, unhealthy_apps: unhealthy } = status.counters;
   const title = t("Next token expires in", "token 最短剩余时间");
-  if (apps === 0) return tile(href("apps"), title, "–", t("No apps yet", "还没有应用"));
+  if (status.listing.total === 0) return tile(href("apps"), title, "–", t("No apps yet", "还没有应用"));
+  if (apps === 0) return tile(href("apps"), title, "–", t("No app needs a token", "所有应用均无需 token"));
   const note = t(
     `${formatNumber(apps - unhealthy)} of ${formatNumber(apps)} tokens healthy`,
-    `共 ${apps} 个应用，${apps - unhealthy} 个 token 正常`,
+    `共 ${apps} 个 token，${apps - unhealthy} 个正常`,
   );
   if (!left) return tile(href("apps"), title, t("No token", "无 token"), note, "critical");
   return tile(href("apps"), title, formatDuration(left), note);
