@@ -160,8 +160,8 @@ let package = Package(
         .target(
             name: "HTTPServer",
             dependencies: [
-                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "Storage", "Threads",
-                .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes,
+                "Alarms", "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "Storage",
+                "Threads", .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes,
                 .nioHTTPTypesHTTP1, .nioPosix, .nioSSL, .nioTLS,
             ],
             path: "Sources/Platform/HTTPServer",
@@ -221,9 +221,9 @@ let package = Package(
         .target(
             name: "Gateway",
             dependencies: [
-                "Basics", "CallLog", "CurlClient", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
-                "Localization", "Storage", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore,
-                .nioPosix,
+                "Alarms", "Basics", "CallLog", "CurlClient", "HTTPServer", "KeeperConfiguration", "KeeperCore",
+                "KeeperNode", "Localization", "Storage", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore,
+                .logging, .nioCore, .nioPosix,
             ],
             path: "Sources/Features/Gateway",
             swiftSettings: settings
@@ -545,8 +545,9 @@ let package = Package(
         .testTarget(
             name: "GatewayTests",
             dependencies: [
-                "Basics", "CurlClient", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
-                "KeeperServer", "ServerFixtures", "Storage", "TestSupport", "WeChatSimulator", .nioCore,
+                "Alarms", "Basics", "CallLog", "CurlClient", "Gateway", "HTTPServer", "KeeperConfiguration",
+                "KeeperCore", "KeeperNode", "KeeperServer", "Localization", "ServerFixtures", "Storage", "TestSupport",
+                "WeChatSimulator", .nioCore,
             ],
             path: "Tests/Features/GatewayTests",
             swiftSettings: settings

@@ -46,6 +46,7 @@ package struct KeeperServer: Sendable {
             directory: node.directory,
             limits: limits,
             keyring: node.keyring,
+            outcomes: node.outcomes,
             logger: logger
         )
         tokens = Tokens(node: node, logger: logger)

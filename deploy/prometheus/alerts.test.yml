@@ -61,7 +61,7 @@ tests:
       - { series: 'wxkeeper_alarms{job="address-rejected",kind="address-rejected"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="state-file",kind="state-file"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="quota-exceeded",kind="quota-exceeded"}', values: '_x4 1x60' }
-      - { series: 'wxkeeper_alarms{job="calls-failing",kind="calls-failing"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="requests-failing",kind="requests-failing"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="call-log-failing",kind="call-log-failing"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="events-waiting",kind="events-waiting"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="blocked",kind="subscriber-blocked"}', values: '_x4 1x60' }
@@ -69,8 +69,6 @@ tests:
       - { series: 'wxkeeper_alarms{job="events-lost",kind="events-lost"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="inbox-filling",kind="inbox-filling"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="inbox-failing",kind="inbox-failing"}', values: '_x4 1x60' }
-      - { series: 'wxkeeper_alarms{job="pushes-rejected",kind="pushes-rejected"}', values: '_x4 1x60' }
-      - { series: 'wxkeeper_alarms{job="replies-failing",kind="replies-failing"}', values: '_x4 1x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 45s, exp_samples: [] }
       # Faults that may be transient are still pending.
@@ -82,7 +80,6 @@ tests:
           - { labels: '{job="quota-exceeded"}', value: 1 }
           - { labels: '{job="call-log-failing"}', value: 1 }
           - { labels: '{job="inbox-failing"}', value: 1 }
-          - { labels: '{job="pushes-rejected"}', value: 1 }
           - { labels: '{job="renewal-failing"}', value: 1 }
           - { labels: '{job="certificate-expiring"}', value: 1 }
           - { labels: '{job="certificate-unusable"}', value: 1 }
@@ -122,7 +119,7 @@ tests:
           - { labels: '{alertname="WxkeeperAddressRejected",job="address-rejected",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperStateFile",job="state-file",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperQuotaExceeded",job="quota-exceeded",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperCallsFailing",job="calls-failing",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperRequestsFailing",job="requests-failing",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperCallLogFailing",job="call-log-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperEventsWaiting",job="events-waiting",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperSubscriberBlocked",job="blocked",severity="critical"}', value: 1 }
@@ -130,8 +127,6 @@ tests:
           - { labels: '{alertname="WxkeeperEventsLost",job="events-lost",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperInboxFilling",job="inbox-filling",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperInboxFailing",job="inbox-failing",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperPushesRejected",job="pushes-rejected",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperRepliesFailing",job="replies-failing",severity="warning"}', value: 1 }
     alert_rule_test:
       - alertname: WxkeeperNoToken
         eval_time: 8m

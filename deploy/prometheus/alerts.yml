@@ -269,13 +269,13 @@ groups:
           description: The console shows the app, the path and the busiest clients. Stop or rate-limit them.
           runbook: docs/calls.md#who-used-the-quota-up
 
-      - alert: WxkeeperCallsFailing
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="calls-failing"}) > 0
+      - alert: WxkeeperRequestsFailing
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="requests-failing"}) > 0
         labels: { severity: critical }
         annotations:
-          summary: 'Apps whose gateway calls have mostly failed for five minutes: {{ $value }}'
-          description: The console shows the app, the path and the clients. Run wxkeeper calls --failed for details.
-          runbook: docs/calls.md#why-did-this-call-fail
+          summary: Most of a program's requests have failed for five minutes
+          description: The console and wxkeeper status show the program, the cause and what to do.
+          runbook: docs/operating.md#requests-are-failing
 
       - alert: WxkeeperCallLogFailing
         expr: wxkeeper_alarms{kind="call-log-failing"} > 0
@@ -325,21 +325,4 @@ groups:
         annotations:
           summary: 'Nodes that cannot store or queue events: {{ $value }}'
           description: The console shows whether the disk or Redis is at fault.
-          runbook: docs/callbacks.md#when-something-is-wrong
-
-      - alert: WxkeeperPushesRejected
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="pushes-rejected"}) > 0
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: 'Callbacks from WeChat are being rejected'
-          description: The keys may differ from those in WeChat's console. The wxkeeper console shows the app.
-          runbook: docs/callbacks.md#when-something-is-wrong
-
-      - alert: WxkeeperRepliesFailing
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="replies-failing"}) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: 'Users get no reply from a subscriber'
-          description: A reply was late or unusable, or the replying subscriber has failed. See the console.
           runbook: docs/callbacks.md#when-something-is-wrong

@@ -80,6 +80,9 @@ package protocol NodeAPI: Sendable {
     /// Where the rest of the program posts its alarms.
     var alarmBoard: AlarmBoard { get }
 
+    /// Where requests are counted as served or failed.
+    var outcomes: OutcomeLedger { get }
+
     // MARK: Operating
 
     /// Gives up the lease, and waits up to eight seconds for another node to take it.

@@ -23,6 +23,7 @@ package final class NodeService: Sendable {
 
     package let keyring: Keyring
     package let directory: CurrentDirectory
+    package let outcomes = OutcomeLedger()
     /// The loop has a thread of its own, so that a busy cooperative pool cannot make the node lose its lease.
     let thread = TaskThread()
 
@@ -132,6 +133,7 @@ package final class NodeService: Sendable {
             group.addTask { await self.historyWriter.run() }
             group.addTask { await self.mirrors.run() }
             group.addTask { await self.watchAlarms() }
+            group.addTask { await self.watchOutcomes() }
             group.addTask { await self.compareInventories() }
             group.addTask(executorPreference: thread) { await self.relayHints() }
 
@@ -237,6 +239,11 @@ package final class NodeService: Sendable {
             if diagnosis.snapshot.node.isDraining { return nil }
             return AlarmMonitor.Observation(alarms: diagnosis.alarms, unowned: diagnosis.unownedAlarms)
         }
+    }
+
+    private func watchOutcomes() async {
+        await OutcomeMonitor(ledger: outcomes, peers: peers, table: table, directory: directory, board: alarms.board)
+            .run()
     }
 
     private func compareInventories() async {

@@ -73,7 +73,7 @@ package final class EventBroker: Sendable {
     ///
     /// If no slot is free, the push gets no reply.
     private let jobSlots: Slots
-    private let rejections = Mutex(RejectionWatch())
+    private let outcomes: OutcomeLedger
     private let waitingFetchCount = Atomic(0)
     private let hasOutbox: Atomic<Bool>
 
@@ -85,18 +85,21 @@ package final class EventBroker: Sendable {
     ///   - queue: Nil on a single node.
     ///   - keyring: Encrypts events. Its secondary secrets decrypt older events.
     ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
+    ///   - outcomes: Where replies are counted.
     package init(
         directory: CurrentDirectory,
         folder: String,
         queue: SharedQueue?,
         keyring: Keyring,
         maxDeliveries: Int,
+        outcomes: OutcomeLedger,
         logger: Logger
     ) {
         let settings = directory.value.configuration.node
         let outbox = Outbox(folder: folder, maxBytes: settings.inboxSize)
         self.directory = directory
         self.logger = logger
+        self.outcomes = outcomes
         node = settings.id
         hasOutbox = Atomic(outbox.exists)
         // Derive the key without the cluster name, so that the backlog survives a rename.
@@ -211,7 +214,7 @@ package final class EventBroker: Sendable {
             return .duplicate
         case .success:
             if let replier = push.replier, slot == nil {
-                monitor.recordFailure(.busy, of: replier.id, isReplyMissed: true)
+                recordReply(of: replier.id, failure: .busy)
             }
             return .accepted(.nothing)
         case .replyIfInTime(let replier):
@@ -223,16 +226,11 @@ package final class EventBroker: Sendable {
         }
     }
 
-    func recordVerifiedPush(for app: AppID) {
-        rejections.withLock { $0.recordVerifiedPush(for: app) }
-    }
-
-    func recordRejection(_ rejection: CallbackRejection, of app: AppID) {
-        rejections.withLock { $0.recordRejection(rejection, of: app, at: .now) }
-    }
-
-    func recordOverload() {
-        rejections.withLock { $0.recordOverload(at: .now) }
+    private func recordReply(of subscriber: Subscriber.ID, failure: DeliveryFailure?) {
+        outcomes.record(Outcome(of: .reply, by: .subscriber(id: subscriber.description), failure: failure?.message))
+        if let failure {
+            monitor.recordFailure(failure, of: subscriber)
+        }
     }
 
     private struct ReplyRequest {
@@ -252,12 +250,12 @@ package final class EventBroker: Sendable {
     ) async -> PassiveReply? {
         guard let slot = request.slot else {
             // Only `replies: only` gets here without a slot.
-            monitor.recordFailure(.busy, of: replier.id, isReplyMissed: true)
+            recordReply(of: replier.id, failure: .busy)
             return nil
         }
 
         let (replies, caller) = AsyncStream<PassiveReply>.makeStream()
-        jobs.continuation.yield { [sender, store, monitor, jobs] in
+        jobs.continuation.yield { [self, store] in
             defer { extendLifetime(slot) }
             let failure: DeliveryFailure?
             do throws(DeliveryFailure) {
@@ -269,13 +267,7 @@ package final class EventBroker: Sendable {
             }
             caller.finish()
 
-            if let failure {
-                monitor.recordFailure(
-                    failure,
-                    of: replier.id,
-                    isReplyMissed: failure.isReplyFailure || replier.replies == .only
-                )
-            }
+            recordReply(of: replier.id, failure: failure)
             if let event = request.arrival.events.first(where: { $0.subscriber == replier.id }) {
                 // Settle in a separate job, so that we do not hold the slot and the push while waiting for storage.
                 let isDelivered = failure?.isReplyFailure ?? true
@@ -428,7 +420,6 @@ package final class EventBroker: Sendable {
         }
         let blocked = directory.value.subscribers.filter(\.isBlocked).prefix(InboxOverview.maxAlarms)
         own += blocked.map { .subscriberBlocked($0, on: node) }
-        own += rejections.withLock { $0.alarms(on: node, at: .now) }
 
         // If Redis is unavailable, the leader cannot see this node's events, so report these alarms ourselves.
         let eventAlarms = overview.eventAlarms(in: directory.value, at: .now)

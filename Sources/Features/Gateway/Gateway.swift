@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 package import CallLog
 import FoundationEssentials
@@ -29,6 +30,8 @@ package final class Gateway: Sendable {
     let keylessCalls: KeylessCalls
     private let authenticator: CallerAuthenticator
     private let limiter: RateLimiter
+    /// Limits the failed keyless calls in the call log, for all addresses together.
+    private let keylessFailureLimiter = AddressLimiter(100, per: .seconds(3600))
     private let log: RequestLog
     private let recorder: TrafficRecorder
     private let directory: CurrentDirectory
@@ -103,17 +106,11 @@ package final class Gateway: Sendable {
         guard let response else { return nil }
 
         let took = ContinuousClock.now - start
-        if let call = CallRecord(
-            to: path,
-            query: query,
-            from: requester,
-            response: response,
-            failure: failure,
-            took: took
-        ) {
-            let isLogged = !isRejected || shouldRecordRejection(ofClient: call.client, requester.directory)
-            recorder.recordCall(call, isLogged: isLogged)
+        let call = CallRecord(to: path, query: query, from: requester, response: response, failure: failure, took: took)
+        if let call {
+            recorder.recordCall(call, isLogged: shouldRecord(call, isRejected: isRejected, requester.directory))
         }
+        recordOutcome(of: call, to: path, failure: failure, from: requester)
         return response
     }
 
@@ -172,11 +169,29 @@ package final class Gateway: Sendable {
         return limiter.tryToAdmit(client, .loggedRejections) == .admitted
     }
 
-    /// Whether a rejected call gets an entry in the call log.
+    /// Tells the server how to count the request, since the response has HTTP 200 even if it failed.
+    private func recordOutcome(of call: CallRecord?, to path: WeChatPath, failure: APIError?, from requester: Requester)
+    {
+        // A program with a real token gets two errors in turn. The second has the advice for operators.
+        let ownError = failure?.message == .realToken ? .realTokenAgain(address: requester.address) : failure?.message
+        requester.attribution.update { details in
+            details.kind = if case .appSecret = path.handling { .login } else { .call }
+            details.client = call?.client
+            details.path = call?.path
+            details.error = ownError ?? details.error
+            if let call, details.error == nil {
+                details.judge(call, in: requester.directory)
+            }
+        }
+    }
+
+    /// Whether a call gets an entry in the call log.
     ///
-    /// Rejections cost the caller nothing, so one client in a loop could push all other failures out of the log.
-    private func shouldRecordRejection(ofClient id: String, _ directory: Directory) -> Bool {
-        guard let client = directory.client(id: id) else { return true }
+    /// Rejections cost the caller nothing, so one client in a loop could push all other failures out of the log. So
+    /// could a scanner with keyless calls, if a proxy gives it a private address.
+    private func shouldRecord(_ call: CallRecord, isRejected: Bool, _ directory: Directory) -> Bool {
+        if call.client.isEmpty, call.hasFailed { return keylessFailureLimiter.admits(.unspecified) }
+        guard isRejected, let client = directory.client(id: call.client) else { return true }
         return limiter.tryToAdmit(client, .recordedRejections) == .admitted
     }
 }

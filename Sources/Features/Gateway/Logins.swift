@@ -46,6 +46,7 @@ struct Logins: Sendable {
     private func identify(_ parameters: RequestParameters, from requester: Requester) throws(APIError) -> (Client, App)
     {
         let appid = try parameters.require("appid", errcode: 41_002)
+        requester.attribution.update { $0.requestedApp = appid }
         let secret = try parameters.require("secret", errcode: 41_004)
         let directory = requester.directory
         let secretHolder = directory.app(id: appid).flatMap { Directory.KeyHolder(appSecret: secret, of: $0) }

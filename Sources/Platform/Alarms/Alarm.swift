@@ -39,6 +39,8 @@ package struct Alarm: Hashable, Sendable {
     ///
     /// Turn this off if its cause is already logged.
     package var isLogged = true
+    /// Whether the alarm appears only on the console, and not in the webhook, the log or the metrics.
+    package var isConsoleOnly = false
 
     /// The subjects that cannot be checked while this alarm is active.
     ///

@@ -41,20 +41,27 @@ package final class NodeServer: Sendable {
             limits: limits,
             standardHeaders: StandardHeaders(node: configuration.node.id),
             isOwnPath: table.contains,
-            isDraining: isDraining
+            isDraining: isDraining,
+            outcomes: resources.outcomes
         )
         mainPort = ServerPort(
             address: configuration.node.listen,
             tls: resources.tls,
             settings: settings,
-            reads: ReadResponder(table, directory: resources.directory, log: resources.log),
+            reads: ReadResponder(
+                table,
+                directory: resources.directory,
+                log: resources.log,
+                outcomes: resources.outcomes
+            ),
             root: RootResponder(
                 router: table.makeRouter(),
                 connections: resources.connections,
                 largeHeads: ConnectionTable(limit: ResourceBudget.largeHeads(among: limits.count)),
                 directory: resources.directory,
                 log: resources.log,
-                observer: observer
+                observer: observer,
+                outcomes: resources.outcomes
             ),
             logger: logger
         )
@@ -64,6 +71,7 @@ package final class NodeServer: Sendable {
             return
         }
         settings.limits = limits.forPublicPort
+        settings.outcomes = nil
         publicPort = ServerPort(
             address: publicAddress,
             tls: try configuration.node.publicTLS.map(ServerTLS.init),
@@ -75,7 +83,8 @@ package final class NodeServer: Sendable {
                 largeHeads: ConnectionTable(limit: ResourceBudget.largeHeads(among: settings.limits.count)),
                 directory: resources.directory,
                 log: resources.log,
-                observer: observer
+                observer: observer,
+                outcomes: resources.outcomes
             ),
             logger: logger
         )

@@ -1,3 +1,4 @@
+package import Alarms
 import Basics
 import Certificates
 import FoundationEssentials
@@ -11,6 +12,7 @@ package struct ServerResources: Sendable {
     let limits: ConnectionLimits
     package let limiter = RateLimiter()
     package let log: RequestLog
+    let outcomes: OutcomeLedger
     package let sessions: Sessions
     package let renderQueue: RenderQueue
     /// Limits concurrent requests to the `/operate` routes.
@@ -26,9 +28,16 @@ package struct ServerResources: Sendable {
     /// `keyring` signs the console's cookies, and must be the same on all nodes.
     ///
     /// - Throws: If NIOSSL rejects the certificate.
-    package init(directory: CurrentDirectory, limits: ConnectionLimits, keyring: Keyring, logger: Logger) throws {
+    package init(
+        directory: CurrentDirectory,
+        limits: ConnectionLimits,
+        keyring: Keyring,
+        outcomes: OutcomeLedger,
+        logger: Logger
+    ) throws {
         self.directory = directory
         self.limits = limits
+        self.outcomes = outcomes
         log = RequestLog(logger)
         sessions = Sessions(keyring: keyring.derived(for: "sessions \(directory.value.configuration.clusterName)"))
         renderQueue = RenderQueue(cap: limits.budget.renders)
@@ -43,6 +52,12 @@ package struct ServerResources: Sendable {
 
 extension ServerResources: MetricsSource {
     package func addMetrics(to metrics: inout MetricsText) {
+        let requests = outcomes.totals.flatMap { labels, total in
+            [("served", total.served), ("failed", total.failed)].map { outcome, count in
+                MetricsText.Sample(["client": labels.client, "kind": labels.kind.rawValue, "outcome": outcome], count)
+            }
+        }
+        metrics.add("requests_total", "Requests from programs, and whether they were served.", samples: requests)
         metrics.add("requests_rejected_total", "Rejected requests, by HTTP status.", by: "status", log.rejectionCounts)
         metrics.add("connections", "Open connections.", connections.count)
 

@@ -74,6 +74,7 @@ struct Keeper {
             queue: stores.redis.map { SharedQueue(in: $0.session) },
             keyring: stores.eventKeyring,
             maxDeliveries: budget.deliveries,
+            outcomes: node.outcomes,
             logger: logger
         )
 

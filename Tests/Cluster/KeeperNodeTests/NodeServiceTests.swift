@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 import KeeperConfiguration
 import TestSupport
@@ -9,6 +10,18 @@ import WeChatSimulator
 @testable import NodeFixtures
 
 @Suite(.timeLimit(.minutes(3))) struct NodeServiceTests {
+    @Test func `a console-only alarm is shown but not sent`() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            var alarm = Alarm(.externalRotation)
+            alarm.isConsoleOnly = true
+            node.service.alarmBoard.set([alarm], from: "test")
+
+            #expect(node.service.diagnosis.problems(in: node.status).contains(ClusterProblem(alarm)))
+            #expect(!node.service.diagnosis.alarms.contains(alarm))
+        }
+    }
+
     // MARK: Reading
 
     @Test func `a node serves tokens and tickets`() async throws {

@@ -1,8 +1,10 @@
 import Basics
 import KeeperCore
+import Localization
 import TestSupport
 import Testing
 
+@testable import Alarms
 @testable import KeeperNode
 @testable import NodeFixtures
 @testable import Storage
@@ -43,6 +45,18 @@ import Testing
 
             #expect(await sender.sendAndDecrypt() == .response(.unknownApp))
             #expect(await sender.send() == nil)
+        }
+    }
+
+    @Test func `a node shares its failing requests`() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            node.service.outcomes.record(Outcome(of: .call, by: .client(id: "shop"), failure: .inDoubt))
+            var sender = Sender(to: node)
+            sender.request.operation = .outcomes
+
+            guard case .outcomes(let table) = await sender.sendAndDecrypt() else { throw LabError("wrong reply") }
+            #expect(table.rows.values.map(\.cause) == [.inDoubt])
         }
     }
 

@@ -125,7 +125,7 @@ private let hello = SimulatedPusher.text("confidential")
                 $0.timeout = .seconds(30)
             }
             #expect(try await fixture.push(hello, options) == .success)
-            try await eventually(fixture.cluster.front, shows: "the reply arrived after WeChat's timeout")
+            try await eventually(fixture.cluster.front, shows: "the reply arrived after WeChat's timeout", at: "/inbox")
 
             try await fixture.waitForDeliveries(1)
             try await fixture.waitUntilProgramHasNoBacklog()
@@ -146,7 +146,7 @@ private let hello = SimulatedPusher.text("confidential")
 
             #expect(attempts.withLock { $0 } == 2)
             #expect(try await fixture.worker.get("/events?wait=25").text.ranges(of: "confidential").count == 1)
-            try await eventually(fixture.cluster.front, shows: "replies-failing")
+            try await eventually(fixture.cluster.front, shows: #"kind="reply",outcome="failed"} 1"#, at: "/metrics")
         }
     }
 
@@ -161,24 +161,24 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func aReplyToARetryRaisesAnAlarmThatRecommendsRepliesOnly() async throws {
+    @Test func aFailedFirstAttemptRecommendsRepliesOnly() async throws {
         let hasFailed = Atomic(false)
         try await CallbackFixture.with("replies: true") { message in
             hasFailed.exchange(true, ordering: .relaxed) ? await SimulatedSubscriber.echo(message) : .status(500)
         } _: { fixture in
             #expect(try await fixture.push(hello) == .success)
-            try await eventually(fixture.cluster.front, shows: "set replies: only")
+            try await eventually(fixture.cluster.front, shows: "set replies: only", at: "/inbox")
         }
     }
 
     @Test(arguments: [false, true])
-    func anInvalidReplyIsDroppedAndRaisesAnAlarm(isOversized: Bool) async throws {
+    func anInvalidReplyIsDroppedAndCounted(isOversized: Bool) async throws {
         let body = isOversized ? "<xml>\(String(repeating: "x", count: 300_000))</xml>" : "<br>Warning"
         try await CallbackFixture.with("replies: true") { _ in
             .body(body)
         } _: { fixture in
             #expect(try await fixture.push(hello) == .success)
-            try await eventually(fixture.cluster.front, shows: "a user got no reply")
+            try await eventually(fixture.cluster.front, shows: #"kind="reply",outcome="failed"} 1"#, at: "/metrics")
             try await fixture.waitUntilProgramHasNoBacklog()
             #expect(fixture.program.messages == [hello])
         }
@@ -249,9 +249,6 @@ private let hello = SimulatedPusher.text("confidential")
 
             try await fixture.cluster.redis.start()
             try await eventually(fixture.cluster.front, shows: #""level":"healthy""#)
-            // Raise another alarm to prove that the node has reevaluated its alarms since Redis came back.
-            try await fixture.pushWithEveryFlaw()
-            try await eventually(fixture.cluster.front, shows: "pushes-rejected")
             try await eventually("there is no alarm about the inbox", within: .seconds(30)) {
                 try await !fixture.cluster.front.get("/status").text.contains("inbox-failing")
             }
@@ -365,13 +362,13 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func invalidPushesAreRejectedAndRaiseAnAlarmUntilAValidOneArrives() async throws {
+    @Test func invalidPushesAreRejectedAndCounted() async throws {
         try await CallbackFixture.with { fixture in
             try await fixture.pushWithEveryFlaw()
-            try await eventually(fixture.cluster.front, shows: "pushes-rejected")
+            try await eventually(fixture.cluster.front, shows: #"kind="push",outcome="served"} 0"#, at: "/metrics")
 
             #expect(try await fixture.push(hello, .init { $0.isCompatible = true }) == .success)
-            try await eventually(fixture.cluster.front, shows: #""level":"healthy""#)
+            try await eventually(fixture.cluster.front, shows: #"kind="push",outcome="served"} 1"#, at: "/metrics")
         }
     }
 

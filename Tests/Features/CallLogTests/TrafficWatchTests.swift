@@ -1,7 +1,6 @@
 import Basics
 import FoundationEssentials
 import KeeperCore
-import Localization
 import Testing
 
 @testable import Alarms
@@ -22,10 +21,9 @@ import Testing
             mutating get { watch.alarms(at: now) { _ in [] } }
         }
 
-        func call(_ errcode: Int, times: Int = 1, client: String = "shop", path: String = "/a/send") -> CallRecord {
-            var call = CallRecord(at: now, client: client, app: "wx1", path: path)
+        func call(_ errcode: Int, path: String = "/a/send") -> CallRecord {
+            var call = CallRecord(at: now, client: "shop", app: "wx1", path: path)
             call.errcode = errcode
-            call.count = times
             return call
         }
 
@@ -43,8 +41,6 @@ import Testing
     }
 
     private var fixture = Fixture()
-
-    // MARK: Quotas
 
     @Test mutating func `one quota error raises the alarm, and a later success on that path clears it`() {
         fixture.observe(fixture.call(45009))
@@ -103,67 +99,5 @@ import Testing
         fixture.seconds -= 3600
         fixture.observe(fixture.call(45009))
         #expect(fixture.alarms.count == 1)
-    }
-
-    // MARK: Failing calls
-
-    @Test mutating func `five minutes of failures raise an alarm with the path, errcode and clients`() throws {
-        let calls: (Fixture) -> [CallRecord] = {
-            [$0.call(47003, times: 2, client: "crm"), $0.call(48001, path: "/a/b"), $0.call(0, client: "ok")]
-        }
-        fixture.run(for: 300, calls)
-        #expect(fixture.alarms.isEmpty)
-
-        fixture.run(for: 10, calls)
-        let alarms = fixture.alarms
-        let message = try #require(alarms.first).message
-        let expected = """
-            75% of calls failed in the last five minutes, mostly calls to /a/send (errcode 47003); \
-            they came from crm (62, of which 62 failed), shop (31, of which 31 failed)
-            """
-        #expect(message.text() == expected)
-        #expect(message.code == "calls-failing")
-    }
-
-    @Test mutating func `the failure alarm reports the most recent cause`() throws {
-        fixture.run(for: 3600) { [$0.call(47003)] }
-        fixture.run(for: 300) { [$0.call(48001)] }
-
-        let alarms = fixture.alarms
-        #expect(try #require(alarms.first).message.text().contains("errcode 48001"))
-    }
-
-    @Test mutating func `the failure alarm clears soon after calls succeed again`() {
-        fixture.run(for: 400) { [$0.call(-1, times: 100)] }
-        #expect(fixture.alarms.count == 1)
-        fixture.run(for: 10, every: 2) { [$0.call(0)] }
-        #expect(fixture.alarms.isEmpty)
-    }
-
-    @Test mutating func `the failure alarm clears when the calls stop`() {
-        fixture.run(for: 400) { [$0.call(-1)] }
-        fixture.seconds += 330
-        #expect(fixture.alarms.isEmpty)
-    }
-
-    @Test(arguments: [43004, 45015, 40003, 40029, 43101, 45047])
-    mutating func `an errcode about a single user raises no alarm`(errcode: Int) {
-        fixture.run(for: 900) { [$0.call(errcode, times: 100)] }
-        #expect(fixture.alarms.isEmpty)
-    }
-
-    @Test mutating func `occasional failures raise no alarm`() {
-        fixture.run(for: 3600, every: 60) { [$0.call(48001)] }
-        #expect(fixture.alarms.isEmpty)
-    }
-
-    @Test mutating func `a failure rate below half raises no alarm`() {
-        fixture.run(for: 900) { [$0.call(48001, times: 40), $0.call(0, times: 60)] }
-        #expect(fixture.alarms.isEmpty)
-    }
-
-    @Test mutating func `an exhausted quota does not also raise the failure alarm`() {
-        fixture.run(for: 900) { [$0.call(45009, times: 10)] }
-        #expect(fixture.alarms.map(\.kind) == ["quota-exceeded"])
     }
 }

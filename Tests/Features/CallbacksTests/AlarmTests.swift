@@ -14,11 +14,10 @@ import Testing
     /// Returns a node's alarms after applying `change` to its report for one subscriber.
     private func alarms(
         for id: Subscriber.ID,
-        replies: Subscriber.Replies = .ifInTime,
         _ change: (inout QueueReport) -> Void
     ) throws -> [Alarm] {
         let subscribers = """
-            { id: crm, url: 'http://a' }, { id: bot, url: 'http://b', replies: \(replies.rawValue) }, \
+            { id: crm, url: 'http://a' }, { id: bot, url: 'http://b', replies: true }, \
             { id: worker, client: worker }
             """
         var report = NodeReport(node: node)
@@ -41,11 +40,13 @@ import Testing
     }
 
     @Test func `an event that has waited five minutes raises an alarm with the last error`() throws {
-        #expect(try alarms(for: crm) { $0 = QueueReport(heldCount: 7, oldest: now - 299) } == [])
+        #expect(try alarms(for: crm) { $0 = QueueReport(heldCount: 7, oldest: now - 60) } == [])
+        let early = try alarms(for: crm) { $0 = QueueReport(heldCount: 7, oldest: now - 299) }
+        #expect(early.map(\.isConsoleOnly) == [true])
 
         let late = try alarms(for: crm) {
             $0 = QueueReport(heldCount: 7, oldest: now - 300)
-            $0.deliveries.lastFailure = DatedFailure(cause: .status(500), at: now - 20)
+            $0.lastFailure = DatedFailure(cause: .status(500), at: now - 20)
         }
         #expect(late == [.eventsWaiting(crm, count: 7, age: .seconds(300), .status(500))])
     }
@@ -83,54 +84,11 @@ import Testing
         #expect(overview.diskAlarms(on: node, at: now) == [.outboxFilling(node, percent: 50)])
     }
 
-    @Test func `a later failure does not clear the alarm for a missed reply`() throws {
-        func fail(_ queue: inout QueueReport) {
-            queue.deliveries.lastMissedReply = DatedFailure(cause: .lateReply, at: now - 9)
-            queue.deliveries.lastFailure = DatedFailure(cause: .noConnection, at: now)
-        }
-
-        #expect(try alarms(for: bot, fail) == [.replyDropped(bot, .lateReply)])
-        #expect(try alarms(for: bot, replies: .only, fail) == [.repliesFailing(bot, .lateReply)])
-    }
-
-    @Test(arguments: [(DeliveryFailure.status(500), true), (.status(502), false), (.noConnection, false)])
-    func `a reply to a retry raises an alarm unless the bot was down`(failure: DeliveryFailure, isAlarm: Bool) throws {
-        let alarms = try alarms(for: bot) {
-            $0.deliveries.lastFailure = DatedFailure(cause: failure, at: now - 1)
-            $0.deliveries.lastReplyToRetryAt = now
-        }
-
-        #expect(alarms == (isAlarm ? [.replyDropped(bot, .replyToRetry)] : []))
-    }
-
-    @Test func `a push that gets no slot raises an alarm for five minutes`() {
-        var watch = RejectionWatch()
-        watch.recordOverload(at: now)
-
-        #expect(watch.alarms(on: node, at: now + 299) == [.pushesOverloading(node)])
-        #expect(watch.alarms(on: node, at: now + 300) == [])
-    }
-
     @Test func `a leader that has never published a report counts as silent`() {
         var overview = InboxOverview()
         #expect(!overview.isSilent(node))
 
         overview.knowsAllPeers = true
         #expect(overview.isSilent(node))
-    }
-
-    @Test func `consecutive rejected pushes raise an alarm for up to an hour`() {
-        var watch = RejectionWatch()
-        for _ in 1...4 {
-            watch.recordRejection(.wrongSignature, of: crm.app, at: now)
-        }
-        var interrupted = watch
-        interrupted.recordVerifiedPush(for: crm.app)
-        interrupted.recordRejection(.wrongKey, of: crm.app, at: now)
-        watch.recordRejection(.wrongKey, of: crm.app, at: now)
-
-        #expect(interrupted.alarms(on: node, at: now) == [])
-        #expect(watch.alarms(on: node, at: now) == [.pushesRejected(crm.app, at: node, .wrongKey)])
-        #expect(watch.alarms(on: node, at: now + 3601) == [])
     }
 }

@@ -10,6 +10,8 @@ import Testing
 @testable import Callbacks
 
 @Suite struct ReplySlotTests {
+    private let outcomes = OutcomeLedger()
+
     /// Sends three consecutive pushes to a broker whose replying subscriber refuses connections.
     private func pushThreeTimes(
         slots: Int,
@@ -26,6 +28,7 @@ import Testing
                 queue: queue,
                 keyring: Keyring(Secret("secret")),
                 maxDeliveries: 4 * slots,
+                outcomes: outcomes,
                 logger: LogRecorder().logger
             )
             let role = EventBroker.Role(leader: nil, isDraining: true, isStoreWorking: true)
@@ -50,10 +53,8 @@ import Testing
     }
 
     @Test func `a push that gets no slot counts as a missed reply`() async throws {
-        try await pushThreeTimes(slots: 0, queue: nil) { broker in
-            try await eventually("the overview shows the missed reply") {
-                broker.overview.queue(of: bot).deliveries.lastMissedReply?.cause == .busy
-            }
+        try await pushThreeTimes(slots: 0, queue: nil) { _ in
+            #expect(outcomes.totals.values.map(\.failed) == [3])
         }
     }
 }

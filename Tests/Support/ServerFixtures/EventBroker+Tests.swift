@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 import Callbacks
 import KeeperConfiguration
@@ -13,6 +14,7 @@ extension EventBroker {
             queue: nil,
             keyring: Keyring(Secret("secret")),
             maxDeliveries: 16,
+            outcomes: OutcomeLedger(),
             logger: LogRecorder().logger
         )
     }

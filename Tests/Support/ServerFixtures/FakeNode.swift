@@ -199,6 +199,7 @@ final class FakeNode: NodeAPI {
     }
 
     let alarmBoard = AlarmBoard()
+    let outcomes = OutcomeLedger()
     var diagnosis: Diagnosis { Diagnosis(snapshot, at: now) }
 
     func sendTestAlarm() async -> Webhook.Delivery? { nil }

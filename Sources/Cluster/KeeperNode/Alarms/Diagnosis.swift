@@ -48,12 +48,13 @@ package struct Diagnosis: Sendable {
     package var alarms: [Alarm] {
         guard !snapshot.node.isDraining else { return [] }
         let shared = reportsOnApps ? posted.shared : []
-        return ((snapshot.alarms(at: now) + addressRejections).described + posted.own + shared).sortedBySeverity
+        let alarms = (snapshot.alarms(at: now) + addressRejections).described + posted.own + shared
+        return alarms.filter { !$0.isConsoleOnly }.sortedBySeverity
     }
 
     /// The alarms that the leader has to send, if this node is a follower.
     var unownedAlarms: [Alarm] {
-        reportsOnApps ? [] : snapshot.clusterAlarms(at: now).described + posted.shared
+        reportsOnApps ? [] : snapshot.clusterAlarms(at: now).described + posted.shared.filter { !$0.isConsoleOnly }
     }
 
     private var reportsOnApps: Bool { snapshot.node.reportsOnApps(at: now) }

@@ -96,12 +96,12 @@ extension ClusterAlarm {
                 advice: Localized(
                     en: """
                         restore Redis before then, and do not restart wxkeeper in the meantime. A node loses its \
-                        classic tokens when it restarts. If Redis will be down for longer, switch the app to api: \
-                        stable and reload every node
+                        classic tokens when it restarts. If Redis will be down for longer and the app is defined in \
+                        the file, switch it to api: stable and reload every node
                         """,
                     zh: """
                         请在过期前恢复 Redis，在此之前不要重启 wxkeeper。节点重启后会丢失普通版 token。\
-                        来不及恢复时，可把该应用改为 api: stable 并重新加载所有节点
+                        来不及恢复时，来自配置文件的应用可以改为 api: stable 并重新加载所有节点
                         """
                 )
             )

@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 import CurlClient
 import KeeperCore
@@ -64,6 +65,13 @@ struct PeerClient: Sendable {
         _ = try await ask(.inventoryDigest, of: node, timeout: Schedule.responseWait)
     }
 
+    /// Asks a node for its recent outcomes, and returns nil if it does not respond.
+    func outcomes(of node: Member) async -> OutcomeTable? {
+        let reply = try? await ask(.outcomes, of: node, timeout: Schedule.responseWait)
+        guard case .outcomes(let table) = reply else { return nil }
+        return table
+    }
+
     /// Asks a node to apply an entry that is in the store.
     ///
     /// Returns false if the peer has not applied the change or does not respond.
@@ -104,7 +112,7 @@ struct PeerClient: Sendable {
                 throw .forwardFailed(to: node, error: error)
             }
             switch reply {
-            case .response, .inventory, .inventoryDigest, .stepDown, .caughtUp: return reply
+            case .response, .inventory, .inventoryDigest, .outcomes, .stepDown, .caughtUp: return reply
             case .wrongTime(let correctTime): theirTime = correctTime
             case .wrongRecipient: throw .forwardFailed(to: node, error: "another process is now using its address")
             }

@@ -1,3 +1,4 @@
+import Alarms
 import KeeperCore
 import KeeperRegistry
 
@@ -13,6 +14,7 @@ struct PeerRequest: Codable {
         case refresh(RefreshRequest)
         case inventory
         case inventoryDigest
+        case outcomes
         /// An operator has asked the leader to step down.
         ///
         /// The recipient never forwards this request, so it cannot loop.
@@ -25,7 +27,7 @@ struct PeerRequest: Codable {
         /// An inventory can have 30,000 apps and clients, at up to 250 bytes each.
         var maxReplyBytes: Int {
             switch self {
-            case .inventory: 16 << 20
+            case .inventory, .outcomes: 16 << 20
             case .refresh, .inventoryDigest, .stepDown, .catchUp: 1 << 20
             }
         }
@@ -35,6 +37,7 @@ struct PeerRequest: Codable {
         case response(RefreshResponse)
         case inventory(Inventory)
         case inventoryDigest(Fingerprint)
+        case outcomes(OutcomeTable)
         case stepDown(StepDownOutcome)
         case caughtUp(Bool)
         /// The request timestamp is too far from the recipient's clock.

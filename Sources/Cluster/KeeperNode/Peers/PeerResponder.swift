@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 import KeeperConfiguration
 import KeeperCore
@@ -63,6 +64,8 @@ package final class PeerResponder: Sendable {
             return .inventory(node.inventory)
         case .inventoryDigest:
             return .inventoryDigest(node.inventoryDigest)
+        case .outcomes:
+            return .outcomes(node.outcomes.share())
         case .catchUp(let header):
             return .caughtUp(await node.catchUp(with: header))
         case .stepDown(let client):

@@ -49,7 +49,7 @@ extension Message {
             advice: Localized(
                 en: "add \(name) to the app's \"tickets\" list",
                 zh: "请把 \(name) 加入该应用的 tickets"
-            )
+            ) + .howToChange(option: "--tickets")
         )
     }
 
@@ -100,6 +100,7 @@ extension Message {
                 zh: "\(host) 不在 \(app) 的 js-domains 中"
             ),
             advice: Localized(en: "add it if the site is yours", zh: "如果是自己的域名，请添加进去")
+                + .howToChange(option: "--js-domains")
         )
     }
 
@@ -165,9 +166,12 @@ extension Message {
         severity: .warning,
         summary: Localized(en: "invalid appsecret", zh: "secret 不正确"),
         advice: Localized(
-            en: "send a wxkeeper client key as the secret, or set drop-in: appsecret for this app",
-            zh: "请在 secret 中填 wxkeeper 的客户端密钥，或给该应用配置 drop-in: appsecret"
-        )
+            en: """
+                send a wxkeeper client key as the secret, and check that it was not revoked. If the program has to \
+                send the AppSecret, set drop-in: appsecret for this app
+                """,
+            zh: "请在 secret 中填 wxkeeper 的客户端密钥，并确认它未被吊销；如果程序只能填 AppSecret，请给该应用配置 drop-in: appsecret"
+        ) + .howToChange(option: "--drop-in")
     )
 
     package static func keyAmbiguous(client: String) -> Message {

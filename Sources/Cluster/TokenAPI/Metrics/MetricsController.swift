@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 package import HTTPServer
 import HTTPTypes
@@ -31,7 +32,9 @@ package struct MetricsController: Sendable {
         self.renderQueue = renderQueue
     }
 
-    package var route: Route { Route(.get, Self.path, for: .client(.observe), parameters: ["apps"], use: metrics) }
+    package var route: Route {
+        Route(.get, Self.path, for: .client(.observe), parameters: ["apps"], use: metrics).counted(as: .scrape)
+    }
 
     /// `GET /metrics`.
     func metrics(_ request: Request, context: RouteContext) async throws(APIError) -> Response {

@@ -106,7 +106,9 @@ struct DropInController: Sendable {
     }
 
     private func logIn(with parameters: RequestParameters, from requester: Requester) throws(APIError) -> Login {
-        let app = requester.directory.app(id: try parameters.require("appid", errcode: 41_002))
+        let appid = try parameters.require("appid", errcode: 41_002)
+        requester.attribution.update { $0.requestedApp = appid }
+        let app = requester.directory.app(id: appid)
         guard parameters["grant_type"]?.hasSameBytes(as: "client_credential") == true else {
             throw .weChat(40_002, .wrongGrantType)
         }

@@ -1,3 +1,4 @@
+import Alarms
 import FoundationEssentials
 import HTTPServer
 import HTTPTypes
@@ -18,6 +19,7 @@ struct WechatyMiddleware: RouterMiddleware {
         guard !request.headers.contains(.authorization), context.query["secret"] != nil else {
             return try await next(request, context)
         }
+        context.requester.attribution.update { $0.kind = .token }
         do throws(APIError) {
             return try await Response(dropIn.token(ReadRequest(request, to: "/cgi-bin/token", context: context)))
         } catch {

@@ -1,5 +1,5 @@
 /// Classifies a call's result for the purpose of raising alarms.
-enum CallCategory {
+package enum CallCategory {
     case success
     /// The failure is specific to one user and does not indicate a problem with the app.
     case userError
@@ -15,6 +15,7 @@ enum CallCategory {
         43_004, 43_019, 50_005,  // The user does not follow the account, or is on its blacklist.
         43_101, 43_108,  // The user has not agreed to the message, or is being sent another one.
         45_015, 45_047,  // The user has been inactive too long, or the reply limit was reached.
+        48_002,  // The user has turned off messages from the account.
         40_029, 40_163, 40_226, 42_003,  // The login code is wrong, used, blocked or expired.
         61_010, 87_009, 87_014,  // The user has not visited lately, has an old session, or has posted risky content.
     ]
@@ -25,7 +26,7 @@ enum CallCategory {
     /// This path is limited to 100 calls a minute per user, rather than per app.
     private static let loginPath = "/sns/jscode2session"
 
-    init(of call: CallRecord, isWeCom: Bool) {
+    package init(of call: CallRecord, isWeCom: Bool) {
         guard call.hasFailed else {
             self = .success
             return
@@ -33,6 +34,11 @@ enum CallCategory {
         // Our own rejections reuse WeChat's errcodes, but say nothing about its quotas.
         guard case .errcode(let errcode) = call.cause else {
             self = .failure
+            return
+        }
+        // The keyless calls under `/sns/` carry a user's own token.
+        if call.client.isEmpty, call.path.hasPrefix("/sns/") {
+            self = .userError
             return
         }
         let userSpecificErrcodes = isWeCom ? Self.weComUserErrcodes : Self.userErrcodes

@@ -1,7 +1,6 @@
 package import KeeperCore
-import Localization
 
-/// The failed gateway calls that triggered an alarm.
+/// The failed gateway calls that exceeded a quota.
 package struct FailedCalls: Hashable, Sendable {
     /// One client's share of the failed calls.
     package struct Share: Hashable, Sendable {
@@ -31,11 +30,8 @@ package struct FailedCalls: Hashable, Sendable {
     package static let maxClients = 3
 
     package let app: AppID
-    /// The most common combination of path and cause among the failures.
     package let path: String
     package let cause: Cause
-    /// An explanation of the cause, if one is available.
-    var explanation: Localized?
     /// The clients with the largest shares, in descending order.
     package var clients: [Share]
 

@@ -3,7 +3,7 @@ import Basics
 import FoundationEssentials
 import KeeperCore
 
-/// Derives alarms from call summaries.
+/// Derives the alarms about quotas from call summaries.
 ///
 /// Every node reads all summaries and computes the same alarms, so only the leader needs to send them.
 struct TrafficWatch {
@@ -24,15 +24,14 @@ struct TrafficWatch {
     /// Alarms are sent to the webhook after a minute, ignoring short gaps. This duration is slightly shorter, so
     /// sustained rejections trigger the webhook but a single burst does not.
     private static let rateLimitAlarmDuration = Duration.seconds(50)
-    /// The maximum number of quotas or apps to track at once.
+    /// The maximum number of quotas to track at once.
     private static let maxWatched = 1000
-    /// The maximum number of alarms of each kind.
+    /// The maximum number of alarms.
     ///
     /// The oldest take priority.
     private static let maxAlarms = 100
 
     private var rejections: [Quota: Rejection] = [:]
-    private var streaks: [AppID: FailureStreak] = [:]
     /// The time of each node's latest summary, which is used to detect duplicates.
     private var seenUntil: [String: Date] = [:]
 
@@ -65,7 +64,7 @@ struct TrafficWatch {
         seenUntil = seenUntil.filter { now - $0.value < Schedule.day }
 
         let oldestRejections = rejections.sorted { ($0.value.start, $0.key.path) < ($1.value.start, $1.key.path) }
-        let quotaAlarms = oldestRejections.prefix(Self.maxAlarms).map { quota, rejection in
+        return oldestRejections.prefix(Self.maxAlarms).map { quota, rejection in
             let calls = FailedCalls(
                 app: quota.app,
                 path: quota.path,
@@ -74,32 +73,22 @@ struct TrafficWatch {
             )
             return Alarm.quotaExceeded(calls, isDaily: rejection.isDaily)
         }
-        let oldestStreaks = streaks.sorted { ($0.value.start, $0.key) < ($1.value.start, $1.key) }
-        let failureAlarms = oldestStreaks.compactMap { app, streak in streak.alarm(about: app, at: now) }
-        return quotaAlarms + failureAlarms.prefix(Self.maxAlarms)
     }
 
-    /// Updates the app's failure streak or quota state.
-    ///
-    /// Quota errors have their own alarm, so they do not affect the streak.
     private mutating func observe(_ call: CallRecord, of app: AppID, as category: CallCategory) {
         let quota = Quota(app: app, path: call.path)
         switch category {
         case .success:
-            streaks[app]?.addSuccess(call)
             // A call that was already in flight may have used the last of the quota.
             if let rejection = rejections[quota], rejection.isDaily, call.startedAt >= rejection.last.at {
                 rejections[quota] = nil
             }
-        case .userError:
-            streaks[app]?.addSuccess(call)
+        case .userError, .failure:
+            break
         case .quotaExceeded:
             recordRejection(call, of: quota, isDaily: true)
         case .rateLimited:
             recordRejection(call, of: quota, isDaily: false)
-        case .failure:
-            guard streaks[app] != nil || streaks.count < Self.maxWatched else { return }
-            streaks[app, default: FailureStreak(start: call.at)].addFailure(call)
         }
     }
 
@@ -116,7 +105,6 @@ struct TrafficWatch {
     }
 
     private mutating func removeExpired(at now: Date) {
-        streaks = streaks.filter { !$0.value.isOver(at: now) }
         rejections = rejections.filter { _, rejection in
             guard rejection.isDaily else { return now - rejection.last.at < Self.rateLimitAlarmDuration }
             return BeijingDay(of: now).number <= BeijingDay(of: rejection.last.startedAt).number

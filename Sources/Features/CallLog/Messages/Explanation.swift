@@ -44,8 +44,8 @@ package enum Explanation {
             )
         case 40_125:
             Localized(
-                en: "the AppSecret is wrong and may have been reset; update it in wxkeeper",
-                zh: "AppSecret 不正确，可能已被重置，请在 wxkeeper 里更新"
+                en: "the AppSecret is wrong and may have been reset; run `wxkeeper app set-secret APPID`",
+                zh: "AppSecret 不正确，可能已被重置，请执行 `wxkeeper app set-secret APPID`"
             )
         case 40_164, 45_035, 61_004:
             Localized(

@@ -3,7 +3,7 @@ package import KeeperCore
 package import Localization
 import Storage
 
-/// Alarms about the call log, the usage statistics and failing calls.
+/// Alarms about the call log, the usage statistics and quotas.
 extension Alarm {
     /// A path exceeded WeChat's daily quota or rate limit.
     package static func quotaExceeded(_ calls: FailedCalls, isDaily: Bool) -> Alarm {
@@ -11,11 +11,6 @@ extension Alarm {
         var alarm = Alarm(message, about: CredentialID(calls.app), name: calls.path, isUrgent: isDaily)
         alarm.remedy = isDaily ? "daily" : nil
         return alarm
-    }
-
-    /// Most of an app's calls have been failing for five minutes.
-    package static func callsFailing(_ calls: FailedCalls, percent: Int) -> Alarm {
-        Alarm(.callsFailing(calls, percent: percent), about: CredentialID(calls.app), isUrgent: true)
     }
 
     /// The node cannot write calls or usage counts to the store.
@@ -74,33 +69,27 @@ extension Message {
         ).about(calls)
     }
 
-    static func callsFailing(_ calls: FailedCalls, percent: Int) -> Message {
-        let clients = calls.clientList
-        let explanation = calls.explanation
-        return Message(
-            code: "calls-failing",
-            severity: .critical,
+    /// WeChat responded to a call with an errcode or an HTTP error.
+    package static func rejectedByWeChat(_ call: CallRecord) -> Message {
+        let generalAdvice =
+            call.errcode == 0
+            ? Localized(en: "check the path, and any proxy between the nodes and WeChat", zh: "请检查请求路径，以及节点与微信之间的代理")
+            : Localized(en: "look up the errcode in WeChat's documentation", zh: "请在微信文档中查询这个错误码")
+        let advice = call.explanation ?? generalAdvice
+        var message = Message(
+            code: "call-rejected",
+            severity: .warning,
             summary: Localized(
-                en: """
-                    \(percent)% of calls failed in the last five minutes, mostly calls to \(calls.path) \
-                    (\(calls.cause))\(optional: clients, prefix: "; they came from ")
-                    """,
-                zh: """
-                    最近 5 分钟有 \(percent)% 的调用失败，主要是 \(calls.path)（\(calls.cause)）\
-                    \(optional: clients, prefix: "；来自客户端：")
-                    """
+                en: "WeChat returned \(call.cause) for \(call.path)",
+                zh: "微信对 \(call.path) 返回 \(call.cause)"
             ),
             advice: Localized(
-                en: """
-                    review the failed calls in the console or with `wxkeeper calls --failed --appid \(calls.app)`\
-                    \(optional: explanation, prefix: "; cause: ")
-                    """,
-                zh: """
-                    请在控制台的调用记录里查看失败的调用，或者执行 `wxkeeper calls --failed --appid \(calls.app)`\
-                    \(optional: explanation, prefix: "。错误含义：")
-                    """
+                en: "\(advice). `wxkeeper calls --failed` lists the calls",
+                zh: "\(advice)。执行 `wxkeeper calls --failed` 可查看失败的调用"
             )
-        ).about(calls)
+        )
+        message.errcode = call.errcode == 0 ? nil : call.errcode
+        return message
     }
 
     /// Pass nil for `node` when writing to the local log.

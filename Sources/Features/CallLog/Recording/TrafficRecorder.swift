@@ -13,8 +13,6 @@ package final class TrafficRecorder: Sendable {
     struct Buffer {
         var succeeded: [CallRecord] = []
         var failed: [CallRecord] = []
-        /// Failures that count toward alarms but stay out of the call log.
-        var unlogged: [CallRecord] = []
         var usage: [BeijingDay.Hour: [UsageKey: UsageCounts]] = [:]
         var keyUses: [[UInt8]: [KeyUse]] = [:]
     }
@@ -69,9 +67,8 @@ package final class TrafficRecorder: Sendable {
         let counts = UsageCounts(calls: 1, failed: call.hasFailed ? 1 : 0)
         buffer.withLock { buffer in
             Self.add(counts, to: key, in: &buffer.usage[BeijingDay.Hour(of: call.at), default: [:]])
-            if !isLogged {
-                Self.append(call, to: &buffer.unlogged)
-            } else if call.hasFailed {
+            guard isLogged else { return }
+            if call.hasFailed {
                 Self.append(call, to: &buffer.failed)
             } else {
                 Self.append(call, to: &buffer.succeeded)

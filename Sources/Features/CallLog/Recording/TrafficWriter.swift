@@ -38,7 +38,7 @@ struct TrafficWriter {
     @discardableResult
     mutating func flush() async -> [CallRecord] {
         let buffer = recorder.take()
-        let summaries = CallRecord.summaries(of: [buffer.succeeded, buffer.failed, buffer.unlogged].joined())
+        let summaries = CallRecord.summaries(of: [buffer.succeeded, buffer.failed].joined())
         hasTried = false
         failure = nil
 

@@ -16,8 +16,6 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case lateReply
     /// The subscriber acknowledged a user's message after the deadline and did not reply.
     case lateWithoutReply
-    /// The first attempt failed. The subscriber replied to a retry, but WeChat was no longer waiting.
-    case replyToRetry
     /// The subscriber was removed, or became a pull subscriber, after its event had been claimed.
     case noURL
     /// The subscriber's URL is outside `node.subscriber-networks`.
@@ -28,16 +26,5 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case unreadable
 
     /// Whether the event was delivered but its reply was dropped.
-    package var isReplyFailure: Bool { [.unusableReply, .lateReply, .lateWithoutReply, .replyToRetry].contains(self) }
-
-    /// Whether the request reached the subscriber itself.
-    ///
-    /// A proxy responds with 502 or 503 if the program behind it is down.
-    package var hasReachedProgram: Bool {
-        switch self {
-        case .status(let status): status != 502 && status != 503
-        case .timedOut, .broken, .unusableReply, .lateReply, .lateWithoutReply, .replyToRetry: true
-        case .hostUnknown, .noConnection, .tls, .noURL, .blocked, .busy, .unreadable: false
-        }
-    }
+    package var isReplyFailure: Bool { [.unusableReply, .lateReply, .lateWithoutReply].contains(self) }
 }

@@ -204,10 +204,6 @@ final class Dispatcher: Sendable {
         else { throw .noURL }
         guard let message = keyring.decryptMessage(in: event) else { throw .unreadable }
 
-        let body = try await sender.send(message, eventID: event.id, to: subscriber, of: app)
-        guard subscriber.replies == .ifInTime else { return }
-        if case .message = PassiveReply(body: body, keys: CallbackKeys(for: subscriber, of: app)) {
-            monitor.recordReplyToRetry(from: subscriber.id)
-        }
+        _ = try await sender.send(message, eventID: event.id, to: subscriber, of: app)
     }
 }

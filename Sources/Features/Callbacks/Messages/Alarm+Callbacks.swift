@@ -4,7 +4,7 @@ package import KeeperCore
 import Localization
 
 extension Alarm {
-    /// The subscriber's oldest event has been waiting for at least five minutes, or an event cannot be decrypted.
+    /// The subscriber's oldest event has been waiting for over a minute, or an event cannot be decrypted.
     package static func eventsWaiting(
         _ subscriber: Subscriber.ID,
         count: Int,
@@ -69,73 +69,6 @@ extension Alarm {
             )
         )
         return Alarm(message, name: subscriber.description, isUrgent: true)
-    }
-
-    /// A `replies: only` subscriber failed to handle a push in the last five minutes.
-    package static func repliesFailing(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
-        let message = Message(
-            code: "replies-failing",
-            severity: .warning,
-            summary: Localized(
-                en: """
-                    WeChat got no response, because only subscriber \(subscriber) is allowed to reply: \
-                    \(failure.message)
-                    """,
-                zh: "这条推送只能由订阅方 \(subscriber) 应答，但它未能回复：\(failure.message)"
-            ),
-            cause: failure.message
-        )
-        return Alarm(message, name: subscriber.description)
-    }
-
-    /// Within the last five minutes, WeChat got `success` instead of the subscriber's reply.
-    package static func replyDropped(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
-        let message = Message(
-            code: "replies-failing",
-            severity: .warning,
-            summary: Localized(
-                en: "a user got no reply from subscriber \(subscriber): \(failure.message)",
-                zh: "用户没有收到订阅方 \(subscriber) 的回复：\(failure.message)"
-            ),
-            cause: failure.message
-        )
-        return Alarm(message, name: subscriber.description)
-    }
-
-    /// A node has rejected several pushes for this app in a row.
-    package static func pushesRejected(_ app: AppID, at node: NodeName, _ rejection: CallbackRejection) -> Alarm {
-        let message = Message(
-            code: "pushes-rejected",
-            severity: .warning,
-            summary: Localized(
-                en: "node \(node) keeps rejecting pushes for \(app); most recently it \(rejection.message)",
-                zh: "\(app) 的推送在节点 \(node) 上连续校验失败；最近的日志：\(rejection.message)"
-            ),
-            cause: rejection.message
-        )
-        var alarm = Alarm(message, name: app.rawValue)
-        alarm.isLogged = false
-        return alarm
-    }
-
-    /// Within the last five minutes, a node had no slot for a push.
-    package static func pushesOverloading(_ node: NodeName) -> Alarm {
-        let message = Message(
-            code: "pushes-rejected",
-            severity: .warning,
-            summary: Localized(
-                en: "node \(node) rejected pushes because too many arrived at once",
-                zh: "同时到达的推送过多，节点 \(node) 拒绝了其中一部分"
-            ),
-            advice: Localized(
-                en: """
-                    search the node's log for callback.busy, and block the address unless it belongs to WeChat or your \
-                    proxy
-                    """,
-                zh: "请在该节点的日志里查找 callback.busy；来源地址如果不属于微信或自己的反向代理，请封禁"
-            )
-        )
-        return Alarm(message)
     }
 
     /// A node has been down for a minute, and its outbox holds events that are not in Redis.

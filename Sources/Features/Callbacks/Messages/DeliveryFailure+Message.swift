@@ -31,11 +31,6 @@ extension DeliveryFailure {
                 en: "the subscriber exceeded WeChat's timeout for a user's message and returned no reply",
                 zh: "订阅方处理用户消息超过了微信的等待时间，且没有返回回复"
             )
-        case .replyToRetry:
-            Localized(
-                en: "the first attempt failed, and WeChat was no longer waiting when the subscriber replied to a retry",
-                zh: "订阅方第一次处理失败，重试时才返回回复，此时微信已不再等待"
-            )
         case .noURL:
             Localized(en: "the subscriber no longer has a url", zh: "该订阅方已不再配置 url")
         case .blocked:
@@ -59,7 +54,7 @@ extension DeliveryFailure {
                     """,
                 zh: "请让程序只返回回复消息或 success，并确认它的 token 和 aes-key 与该订阅方的一致"
             )
-        case .lateReply, .lateWithoutReply, .replyToRetry:
+        case .lateReply, .lateWithoutReply:
             Localized(
                 en: """
                     if the program relies on WeChat's retries, set replies: only; otherwise have it respond within \
@@ -83,7 +78,13 @@ extension DeliveryFailure {
                 zh: "请确认该订阅方的 token 和 aes-key 与程序里的一致"
             )
         case .status, .timedOut, .broken:
-            Localized(en: "check the program's log and the subscriber's url", zh: "请查看该程序的日志，并核对订阅方的 url")
+            Localized(
+                en: """
+                    check the program's log and the subscriber's url; if it fails on purpose to reply to WeChat's next \
+                    attempt, set replies: only
+                    """,
+                zh: "请查看该程序的日志，并核对订阅方的 url；如果它是故意失败、等微信重试时再回复，请改用 replies: only"
+            )
         case .hostUnknown, .noConnection:
             Localized(
                 en: "start the program; if it is running, check that every node can reach the subscriber's url",

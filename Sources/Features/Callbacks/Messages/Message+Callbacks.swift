@@ -18,8 +18,11 @@ extension Message {
         severity: .warning,
         summary: Localized(en: "too many callbacks are arriving at once", zh: "同时到达的回调过多"),
         advice: Localized(
-            en: "block the address if you do not recognize it, or add it to node.trusted-proxies if it is your proxy",
-            zh: "如果来源地址不是微信的，请封禁；如果是自己的反向代理，请把它加入 node.trusted-proxies"
+            en: """
+                find the address under callback.busy in the log. Block it if you do not recognize it, or add it to \
+                node.trusted-proxies if it is your proxy
+                """,
+            zh: "来源地址见日志里的 callback.busy：不是微信的请封禁；如果是自己的反向代理，请把它加入 node.trusted-proxies"
         )
     )
 
@@ -42,7 +45,7 @@ extension Message {
             advice: Localized(
                 en: "add { id: \(client), client: \(client) } to the app's callback.subscribers",
                 zh: "请在该应用的 callback.subscribers 里加上 { id: \(client), client: \(client) }"
-            )
+            ) + .howToChange(with: "app subscribe \(app) \(client) --client \(client)")
         )
     }
 
@@ -217,7 +220,7 @@ extension Message {
         advice: Localized(
             en: "check that the URL ends with the configured appid, and that the app has a callback section",
             zh: "请确认 URL 末尾是本服务里配置的 appid，并为该应用配置 callback"
-        )
+        ) + .howToChange(with: "app set-callback APPID")
     )
 
     fileprivate static let callbackMalformed = Message(
@@ -237,7 +240,7 @@ extension Message {
         advice: Localized(
             en: "if WeChat sent it, set callback.token to the Token in WeChat's console",
             zh: "如果确实来自微信，请把 callback.token 改成与微信后台的 Token 一致"
-        )
+        ) + .howToChange(with: "app set-callback APPID")
     )
 
     fileprivate static let callbackNotEncrypted = Message(
@@ -260,7 +263,7 @@ extension Message {
         advice: Localized(
             en: "remove mode: plain, and set callback.aes-key to the EncodingAESKey in WeChat's console",
             zh: "请去掉 mode: plain，并把微信后台的 EncodingAESKey 填到 callback.aes-key"
-        )
+        ) + .howToChange(with: "app set-callback APPID")
     )
 
     fileprivate static let callbackKeyWrong = Message(
@@ -273,7 +276,7 @@ extension Message {
         advice: Localized(
             en: "set callback.aes-key to the EncodingAESKey in WeChat's console",
             zh: "请把 callback.aes-key 改成与微信后台的 EncodingAESKey 一致"
-        )
+        ) + .howToChange(with: "app set-callback APPID")
     )
 
     fileprivate static let callbackReceiverWrong = Message(

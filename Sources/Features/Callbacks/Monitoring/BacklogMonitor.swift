@@ -66,20 +66,9 @@ final class BacklogMonitor: Sendable {
     var ownReport: NodeReport { state.withLock { $0.own } }
 
     /// Records a failed delivery.
-    ///
-    /// - Parameter isReplyMissed: Whether the failure prevented the subscriber's reply from reaching WeChat.
-    func recordFailure(_ cause: DeliveryFailure, of subscriber: Subscriber.ID, isReplyMissed: Bool = false) {
+    func recordFailure(_ cause: DeliveryFailure, of subscriber: Subscriber.ID) {
         let failure = DatedFailure(cause: cause, at: .now)
-        state.withLock { state in
-            state.own.queues[subscriber, default: QueueReport()].deliveries.lastFailure = failure
-            if isReplyMissed {
-                state.own.queues[subscriber]?.deliveries.lastMissedReply = failure
-            }
-        }
-    }
-
-    func recordReplyToRetry(from subscriber: Subscriber.ID) {
-        state.withLock { $0.own.queues[subscriber, default: QueueReport()].deliveries.lastReplyToRetryAt = .now }
+        state.withLock { $0.own.queues[subscriber, default: QueueReport()].lastFailure = failure }
     }
 
     // MARK: Reports

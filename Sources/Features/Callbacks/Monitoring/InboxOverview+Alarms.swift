@@ -6,6 +6,8 @@ import KeeperCore
 
 extension InboxOverview {
     static let lossAlarmDuration = Duration.seconds(3600)
+    /// A little more than the minute that one delivery may take.
+    private static let maxHealthyWait = Duration.seconds(65)
     private static let maxWait = Duration.seconds(300)
     private static let failureAlarmDuration = Duration.seconds(300)
     /// Long enough that a restart does not raise an alarm.
@@ -40,14 +42,11 @@ extension InboxOverview {
                 alarms.append(.eventsStranded(peer.content.node, count: peer.content.unqueuedCount))
             }
         }
-        // Backlog alarms go last, so that they cannot crowd out alarms about missed replies.
-        var queueAlarms: [Alarm] = []
         for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
             guard let subscriber = directory.subscriber(id) else { continue }
-            queueAlarms += Self.backlogAlarms(about: queue, of: subscriber, at: now)
-            alarms += Self.replyAlarm(about: queue, of: subscriber, at: now).map { [$0] } ?? []
+            alarms += Self.backlogAlarms(about: queue, of: subscriber, at: now)
         }
-        return Array((alarms + queueAlarms).sortedBySeverity.prefix(Self.maxAlarms))
+        return Array(alarms.sortedBySeverity.prefix(Self.maxAlarms))
     }
 
     /// Returns the subscribers with a recent decryption failure.
@@ -64,8 +63,11 @@ extension InboxOverview {
         if let oldest = queue.oldest, !subscriber.isBlocked {
             let age = Duration.seconds(now.timeIntervalSince(oldest))
             let failure = recent(queue.lastFailure, at: now)
-            if age >= maxWait || failure == .unreadable {
-                alarms.append(.eventsWaiting(subscriber.id, count: queue.backlog, age: age, failure))
+            let isDueForWebhook = age >= maxWait || failure == .unreadable
+            if isDueForWebhook || age >= maxHealthyWait {
+                var alarm = Alarm.eventsWaiting(subscriber.id, count: queue.backlog, age: age, failure)
+                alarm.isConsoleOnly = !isDueForWebhook
+                alarms.append(alarm)
             }
         }
         // A full queue only affects pull subscribers. The others receive events directly from the nodes' disks.
@@ -73,21 +75,6 @@ extension InboxOverview {
             alarms.append(.queueFull(subscriber.id))
         }
         return alarms
-    }
-
-    private static func replyAlarm(about queue: Queue, of subscriber: Subscriber, at now: Date) -> Alarm? {
-        guard subscriber.replies != .never else { return nil }
-        if let missed = recent(queue.deliveries.lastMissedReply, at: now) {
-            let isReplyDropped = subscriber.replies == .ifInTime && (missed.isReplyFailure || missed == .busy)
-            return isReplyDropped ? .replyDropped(subscriber.id, missed) : .repliesFailing(subscriber.id, missed)
-        }
-
-        // Ignore bots that were simply down. They also reply to retries, but `replies: only` would not help them.
-        let hasFailedAttempt = recent(queue.lastFailure, at: now)?.hasReachedProgram == true
-        guard hasFailedAttempt, isWithin(failureAlarmDuration, queue.deliveries.lastReplyToRetryAt, of: now) else {
-            return nil
-        }
-        return .replyDropped(subscriber.id, .replyToRetry)
     }
 
     private static func recent(_ failure: DatedFailure?, at now: Date) -> DeliveryFailure? {

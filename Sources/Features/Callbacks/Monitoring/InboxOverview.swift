@@ -13,9 +13,7 @@ package struct InboxOverview: Sendable {
         package var lostCount = 0
         package var lastLostAt: Date?
         var isFull = false
-        var deliveries = DeliveryHistory()
-
-        package var lastFailure: DatedFailure? { deliveries.lastFailure }
+        package internal(set) var lastFailure: DatedFailure?
     }
 
     /// How much of a size limit is in use.
@@ -87,6 +85,6 @@ extension InboxOverview.Queue {
         }
         lostCount += report.lostCount
         lastLostAt = [lastLostAt, report.lastLostAt].compactMap(\.self).max()
-        deliveries.merge(report.deliveries)
+        lastFailure = [lastFailure, report.lastFailure].compactMap(\.self).max { $0.at < $1.at }
     }
 }

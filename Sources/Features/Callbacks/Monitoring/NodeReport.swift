@@ -19,26 +19,10 @@ struct QueueReport: Codable, Equatable, Sendable {
     var lostCount = 0
     var lastLostAt: Date?
 
-    var deliveries = DeliveryHistory()
-}
-
-/// A subscriber's most recent delivery failures since the node started.
-struct DeliveryHistory: Codable, Equatable, Sendable {
+    /// The most recent delivery failure since the node started.
     var lastFailure: DatedFailure?
-    /// The last failure that prevented a reply from reaching WeChat.
-    var lastMissedReply: DatedFailure?
-    /// When the subscriber last replied to a queued delivery.
-    ///
-    /// WeChat is no longer waiting by then, so the reply is dropped.
-    var lastReplyToRetryAt: Date?
 
-    var lastChange: Date { [lastFailure?.at, lastReplyToRetryAt].compactMap(\.self).max() ?? .distantPast }
-
-    mutating func merge(_ other: DeliveryHistory) {
-        lastFailure = [lastFailure, other.lastFailure].compactMap(\.self).max { $0.at < $1.at }
-        lastMissedReply = [lastMissedReply, other.lastMissedReply].compactMap(\.self).max { $0.at < $1.at }
-        lastReplyToRetryAt = [lastReplyToRetryAt, other.lastReplyToRetryAt].compactMap(\.self).max()
-    }
+    fileprivate var lastFailureAt: Date { lastFailure?.at ?? .distantPast }
 }
 
 /// A failed delivery, and when it happened.
@@ -65,13 +49,13 @@ struct NodeReport: Codable, Equatable, Sendable {
 
     var unqueuedCount: Int { queues.values.map(\.unqueuedCount).reduce(0, +) }
 
-    /// Updates the counts from the outbox, keeping the last three days of delivery history.
+    /// Updates the counts from the outbox, keeping the last three days of delivery failures.
     mutating func update(from stored: [Subscriber.ID: QueueReport], fullQueues: Set<Subscriber.ID>, at now: Date) {
         let previous = queues
         queues = stored
         updatedAt = now
-        for (subscriber, queue) in previous where queue.deliveries.lastChange > now - StoredEvent.maxAge.inSeconds {
-            queues[subscriber, default: QueueReport()].deliveries = queue.deliveries
+        for (subscriber, queue) in previous where queue.lastFailureAt > now - StoredEvent.maxAge.inSeconds {
+            queues[subscriber, default: QueueReport()].lastFailure = queue.lastFailure
         }
         for subscriber in fullQueues {
             queues[subscriber]?.isFull = true
@@ -83,7 +67,7 @@ struct NodeReport: Codable, Equatable, Sendable {
     /// Queues with unqueued or lost events take priority, followed by queues with recent failures.
     var truncated: NodeReport {
         func rank(_ queue: QueueReport) -> (Int, Date) {
-            (queue.unqueuedCount + queue.lostCount, queue.deliveries.lastChange)
+            (queue.unqueuedCount + queue.lostCount, queue.lastFailureAt)
         }
         let ranked = queues.sorted { rank($0.value) > rank($1.value) }
         var report = self

@@ -1,3 +1,4 @@
+package import Alarms
 import Basics
 import FoundationEssentials
 package import HTTPServer
@@ -38,13 +39,14 @@ package final class CallbackReceiver: Sendable {
     /// The metric's label values.
     ///
     /// `CallbackRejection` supplies the rest.
-    private enum Outcome: String, CaseIterable {
+    private enum Label: String, CaseIterable {
         case checked, accepted, duplicate, busy
         case unanswered = "no-reply"
     }
 
     private let broker: EventBroker
     private let log: RequestLog
+    private let outcomes: OutcomeLedger
     /// Limits concurrent reads of large bodies.
     ///
     /// Normal-sized pushes skip this limit, so an attacker who takes every slot cannot block them.
@@ -58,9 +60,10 @@ package final class CallbackReceiver: Sendable {
     private let unverifiedWaitingSlots: Slots
     private let currentCounts: Mutex<[String: Int]>
 
-    package init(broker: EventBroker, budget: ResourceBudget, log: RequestLog) {
+    package init(broker: EventBroker, budget: ResourceBudget, log: RequestLog, outcomes: OutcomeLedger) {
         self.broker = broker
         self.log = log
+        self.outcomes = outcomes
         largeBodySlots = Slots(budget.largePushes)
         // Each copy also takes one of `pushSlots` or `waitingSlots`, which bounds the total.
         copySlots = Slots(total: .max, perHolder: Self.maxCopiesOfPush)
@@ -69,8 +72,8 @@ package final class CallbackReceiver: Sendable {
         waitingSlots = Slots(budget.waitingPushes)
         unverifiedWaitingSlots = Slots(budget.waitingPushes)
         // Initialize the counts to zero so that Prometheus's `increase` sees the first occurrence of each outcome.
-        let outcomes = Outcome.allCases.map(\.rawValue) + CallbackRejection.allCases.map(\.rawValue)
-        currentCounts = Mutex(Dictionary(uniqueKeysWithValues: outcomes.map { ($0, 0) }))
+        let labels = Label.allCases.map(\.rawValue) + CallbackRejection.allCases.map(\.rawValue)
+        currentCounts = Mutex(Dictionary(uniqueKeysWithValues: labels.map { ($0, 0) }))
     }
 
     /// The number of requests since the node started, by outcome.
@@ -86,7 +89,7 @@ package final class CallbackReceiver: Sendable {
         let app = requester.directory.app(id: appid)
         do throws(CallbackRejection) {
             let response = try Self.verifier(for: app).response(toCheck: query)
-            count(Outcome.checked)
+            count(Label.checked)
             logThrottled(.callbackURLChecked, about: app, from: requester)
             return Self.text(response)
         } catch {
@@ -108,7 +111,12 @@ package final class CallbackReceiver: Sendable {
         try request.checkBody(maxBytes: Self.maxBodyBytes)
         let app = requester.directory.app(id: appid)
         guard let app, let verifier = CallbackVerifier(for: app) else {
-            return rejectPush(request, because: .unknownApp, app: app, from: requester)
+            // Scanners do not sign their requests, but WeChat keeps sending pushes for an app that was removed.
+            if query["signature"] != nil || query["msg_signature"] != nil {
+                let name = requester.directory.displayName(ofRequestedApp: appid)
+                recordPush(for: name, isVerified: false, failure: CallbackRejection.unknownApp.message)
+            }
+            return reject(request, because: .unknownApp, app: app, from: requester)
         }
         let now = Date.now.unixSeconds
         let signature: String
@@ -138,6 +146,7 @@ package final class CallbackReceiver: Sendable {
         } catch {
             return rejectPush(request, because: error, app: app, from: requester)
         }
+        requester.attribution.record(app: app)
 
         let copySlot = try await takeSlot(of: copySlots, as: signature, waitingIn: waitingSlots, requester)
         let pushSlot = try await takeSlot(of: pushSlots, as: app.id.rawValue, waitingIn: waitingSlots, requester)
@@ -159,16 +168,16 @@ package final class CallbackReceiver: Sendable {
     ) async throws(APIError) -> Response {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
-            count(Outcome.accepted)
-            broker.recordVerifiedPush(for: push.app.id)
+            count(Label.accepted)
+            recordPush(for: push.app.id.rawValue, isVerified: true, failure: nil)
             return Self.response(with: reply, to: push)
         case .duplicate:
-            count(Outcome.duplicate)
+            count(Label.duplicate)
             return Self.response(with: .nothing, to: push)
         case .reusedSignature:
             return rejectPush(request, because: .reusedSignature, app: push.app, from: requester)
         case .unanswered:
-            count(Outcome.unanswered)
+            count(Label.unanswered)
             try? await Task.sleep(until: start + Self.errorDelay)
             throw APIError(.serviceUnavailable, .callbackGotNoReply)
         }
@@ -224,12 +233,13 @@ package final class CallbackReceiver: Sendable {
                 if let slot = slots.take(for: holder) { return slot }
             }
         }
-        broker.recordOverload()
         throw busyError(for: requester)
     }
 
     private func busyError(for requester: Requester) -> APIError {
-        count(Outcome.busy)
+        count(Label.busy)
+        let verifiedApp = requester.attribution.details.app
+        recordPush(for: verifiedApp?.rawValue, isVerified: verifiedApp != nil, failure: .callbacksBusy)
         logThrottled(.callbacksBusy, about: nil, from: requester)
         return APIError(.serviceUnavailable, .callbackGotNoReply)
     }
@@ -243,11 +253,12 @@ package final class CallbackReceiver: Sendable {
     private func rejectPush(
         _ request: Request,
         because rejection: CallbackRejection,
-        app: App?,
+        app: App,
         from requester: Requester
     ) -> Response {
-        if let app {
-            broker.recordRejection(rejection, of: app.id)
+        // Scanners routinely send malformed requests.
+        if rejection != .malformed {
+            recordPush(for: app.id.rawValue, isVerified: rejection != .wrongSignature, failure: rejection.message)
         }
         return reject(request, because: rejection, app: app, from: requester)
     }
@@ -261,6 +272,10 @@ package final class CallbackReceiver: Sendable {
         count(rejection)
         logThrottled(rejection.message, about: app, from: requester)
         return Response(APIError(.forbidden, .callbackRejected), to: request)
+    }
+
+    private func recordPush(for app: String?, isVerified: Bool, failure: Message?) {
+        outcomes.record(Outcome(of: .push, by: .weChat(isVerified: isVerified), app: app, failure: failure))
     }
 
     private func count(_ outcome: some RawRepresentable<String>) {

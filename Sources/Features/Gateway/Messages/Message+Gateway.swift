@@ -49,14 +49,20 @@ extension Message {
             en: "the pass cannot be verified: it is malformed, or its key or the cluster secret has changed",
             zh: "通行证校验失败：内容不完整，或者客户端密钥、集群密钥已更换"
         ),
-        advice: Localized(en: "fetch a new access_token", zh: "请重新获取 access_token")
+        advice: Localized(
+            en: "fetch a new access_token with a valid key that has the call permission",
+            zh: "请用有 call 权限的有效密钥重新获取 access_token"
+        )
     )
 
     package static let expiredPass = Message(
         code: "gateway.expired-pass",
         severity: .info,
         summary: Localized(en: "the pass has expired, or its key is no longer valid", zh: "通行证已过期，或对应的密钥已失效"),
-        advice: Localized(en: "fetch a new access_token", zh: "请重新获取 access_token")
+        advice: Localized(
+            en: "fetch a new access_token with a valid key that has the call permission",
+            zh: "请用有 call 权限的有效密钥重新获取 access_token"
+        )
     )
 
     package static func basicAuthenticationRejected(client: String) -> Message {
@@ -85,6 +91,7 @@ extension Message {
                 zh: "客户端 \(client) 无权通过 wxkeeper 调用微信接口"
             ),
             advice: Localized(en: "add call to the client's permissions (can)", zh: "请在它的 can 中加上 call")
+                + .howToChange(client: client, option: "--can")
         )
     }
 
@@ -121,6 +128,7 @@ extension Message {
                 zh: "客户端 \(client) 无权调用 \(path)"
             ),
             advice: Localized(en: "add the path to the client's calls list", zh: "请把这个路径加入它的 calls")
+                + .howToChange(client: client, option: "--calls")
         )
     }
 
@@ -135,7 +143,7 @@ extension Message {
             advice: Localized(
                 en: "add the full path to that list, because a prefix is not enough",
                 zh: "请把完整路径加入 calls，只写前缀不够"
-            )
+            ) + .howToChange(client: client, option: "--calls")
         )
     }
 

@@ -62,7 +62,7 @@ package final class PassIssuer: Sendable {
         guard let key = client.keys.first(where: { isAuthentic(text, claiming: pass, clientKey: $0, app: app) }) else {
             throw APIError(.unauthorized, .badPass, errcode: 42_001)
         }
-        // Treat a pass from an expired key as unauthenticated, so that it cannot raise alarms in the client's name.
+        // Treat a pass from an expired key as unauthenticated, so that it cannot fill the call log.
         guard !requester.rejectIfExpired(key) else { throw APIError(.unauthorized, .expiredPass, errcode: 42_001) }
         guard Self.now < pass.expiry else {
             throw APIError(.unauthorized, .expiredPass, client: client.id, errcode: 42_001)

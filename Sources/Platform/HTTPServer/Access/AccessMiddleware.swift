@@ -20,6 +20,7 @@ struct AccessMiddleware: RouterMiddleware {
     ) async throws -> Response {
         // The router ignores extra slashes.
         guard route.toleratesExtraSlashes || !Self.hasExtraSlashes(request.uri.path) else { throw HTTPError(.notFound) }
+        context.requester.attribution.record(route: route)
 
         do {
             var context = context
@@ -31,7 +32,7 @@ struct AccessMiddleware: RouterMiddleware {
                 initiator: request.initiator,
                 query: context.query
             )
-            guard route.accepts(request.method) else { return wrongMethod(request) }
+            guard route.accepts(request.method) else { return wrongMethod(request, from: context.requester) }
             let response = try await next(request, context)
 
             // An admin may revoke its own key and must still get the response. The key is rechecked when the change is
@@ -56,9 +57,11 @@ struct AccessMiddleware: RouterMiddleware {
         path != "/" + path.split(separator: "/").joined(separator: "/")
     }
 
-    private func wrongMethod(_ request: Request) -> Response {
+    private func wrongMethod(_ request: Request, from requester: Requester) -> Response {
         let allowed = allowedMethods.map(\.rawValue).joined(separator: ", ")
-        var response = Response(APIError(.methodNotAllowed, .wrongMethod(allowed: allowed)), to: request)
+        let failure = APIError(.methodNotAllowed, .wrongMethod(allowed: allowed))
+        requester.attribution.update { $0.error = failure.message }
+        var response = Response(failure, to: request)
         response.headers[.allow] = allowed
         return response
     }

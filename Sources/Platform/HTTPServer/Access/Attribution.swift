@@ -1,9 +1,11 @@
+package import Alarms
+import Basics
 package import KeeperConfiguration
 package import KeeperCore
 package import Localization
 import Synchronization
 
-/// What is known about a request so far, for the call log and usage statistics.
+/// What is known about a request so far, for the call log, the usage statistics and its `Outcome`.
 ///
 /// Each step records what it learns, so the request can be logged even if a later step throws.
 package final class Attribution: Sendable {
@@ -17,8 +19,16 @@ package final class Attribution: Sendable {
         /// The errcode from WeChat's last response.
         package var errcode = 0
         package var rid: String?
-        /// One of our own errors that was returned as a response instead of being thrown.
+        /// Why the request failed, if the handler returns a response or throws a less specific error.
         package var error: Message?
+        /// Nil if the request's outcome is not counted, as for health checks and operators' requests.
+        package var kind: Outcome.Kind?
+        /// The path, with any possible secrets masked.
+        package var path: String?
+        /// The appid as the caller sent it, on the paths that accept it in the body. It is untrusted.
+        package var requestedApp: String?
+        /// What the caller sent in place of a valid key.
+        var rejectedKey: Secret?
     }
 
     private let current = Mutex(Details())
@@ -28,6 +38,13 @@ package final class Attribution: Sendable {
     /// Updates the details under the lock.
     package func update(_ change: (inout Details) -> Void) {
         current.withLock { change(&$0) }
+    }
+
+    func record(route: Route) {
+        update { details in
+            details.kind = route.outcomeKind
+            details.path = route.path
+        }
     }
 
     package func record(app: App) {

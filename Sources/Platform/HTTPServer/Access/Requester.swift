@@ -55,6 +55,7 @@ package struct Requester: Sendable {
     /// Looks up the client that owns a key, or returns nil if the key is unknown or has expired.
     package func holder(ofKey key: String) -> Directory.KeyHolder? {
         guard let holder = directory.holderIncludingExpired(ofKey: key), !rejectIfExpired(holder.key) else {
+            attribution.update { $0.rejectedKey = Secret(key) }
             return nil
         }
         return holder

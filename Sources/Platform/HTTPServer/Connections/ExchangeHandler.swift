@@ -1,3 +1,4 @@
+import Alarms
 import Glibc
 import HTTPTypes
 import Localization
@@ -35,6 +36,8 @@ final class ExchangeHandler: ChannelDuplexHandler {
         let isOwnPath: @Sendable (_ target: String) -> Bool
         /// Whether the node is about to stop, in which case callers should reconnect to another node.
         let isDraining: @Sendable () -> Bool
+        /// Counts TLS and HTTP errors. Nil on `node.public`, where scanners cause them all day.
+        var outcomes: OutcomeLedger?
     }
 
     private struct Timer {
@@ -202,6 +205,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     private func reject(_ failure: APIError) {
         guard let context else { return }
         guard !state.hasResponded else { return close() }
+        settings.outcomes?.record(failure.message, on: connection)
         state.rejectRequest()
         JSONResponse(failure, in: .english).write { part in
             write(context: context, data: wrapOutboundOut(part), promise: nil)
@@ -288,6 +292,10 @@ final class ExchangeHandler: ChannelDuplexHandler {
             reject(APIError(error))
         case is HTTPParserError:
             state.ignoreRemainingInput()
+        case NIOSSLError.handshakeFailed(.sslError(let errors)) where !errors.contains(.eofDuringHandshake):
+            // TCP health checks just close the connection, and so are not counted.
+            settings.outcomes?.record(.handshakeFailed, on: connection)
+            close()
         case NIOSSLError.uncleanShutdown:
             // Many programs close the socket without a TLS shutdown. An `inputClosed` event follows.
             break

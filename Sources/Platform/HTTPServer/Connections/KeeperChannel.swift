@@ -68,7 +68,11 @@ struct KeeperChannel: HTTPChannelHandler {
     /// Adds all handlers that come before the router.
     func addHandlers(for connection: Connection) throws {
         let pipeline = connection.channel.pipeline.syncOperations
-        try pipeline.addHandler(ProtocolCheck(expectsTLS: tls != nil, log: log))
+        let protocolCheck = ProtocolCheck(expectsTLS: tls != nil) { [log, outcomes = settings.outcomes] mismatch in
+            log.warn(mismatch)
+            outcomes?.record(mismatch, on: connection)
+        }
+        try pipeline.addHandler(protocolCheck)
         if let tls {
             try pipeline.addHandler(NIOSSLServerHandler(context: tls.context))
             try pipeline.addHandler(RecordSplitter())

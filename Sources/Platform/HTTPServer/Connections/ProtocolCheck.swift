@@ -1,7 +1,7 @@
 import Localization
 import NIOCore
 
-/// Checks a connection's first bytes for a protocol mismatch, and logs how to fix it.
+/// Checks a connection's first bytes for a protocol mismatch, and reports how to fix it.
 ///
 /// The caller only sees a closed connection, and neither NIOSSL nor the HTTP decoder would report the real cause.
 final class ProtocolCheck: ChannelInboundHandler {
@@ -13,17 +13,17 @@ final class ProtocolCheck: ChannelInboundHandler {
     private static let proxySignatures = ["PROXY ", "\r\n\r\n\0\r\nQUIT"]
 
     private let expectsTLS: Bool
-    private let log: RequestLog
+    private let report: (Message) -> Void
     private var hasChecked = false
 
-    init(expectsTLS: Bool, log: RequestLog) {
+    init(expectsTLS: Bool, report: @escaping (Message) -> Void) {
         self.expectsTLS = expectsTLS
-        self.log = log
+        self.report = report
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         if !hasChecked, let mismatch = mismatch(in: unwrapInboundIn(data).readableBytesView, context) {
-            log.warn(mismatch)
+            report(mismatch)
             context.close(promise: nil)
             return
         }

@@ -20,10 +20,32 @@ extension Message {
         severity: .warning,
         summary: Localized(en: "unknown, revoked or expired client key", zh: "客户端密钥不存在、已吊销或已过期"),
         advice: Localized(
-            en: "use a valid client key. With Basic authentication, the user name is the client's id",
-            zh: "请使用客户端当前有效的密钥；用 Basic 认证时，用户名填客户端的 id"
+            en: """
+                send a valid client key as Authorization: Bearer KEY; `wxkeeper client add` creates one. With Basic \
+                authentication, the user name is the client's id
+                """,
+            zh: "请通过 Authorization: Bearer KEY 发送有效的密钥（可用 `wxkeeper client add` 创建）；用 Basic 认证时，用户名填客户端的 id"
         )
     )
+
+    /// For operators only. The caller gets the same error as for an unknown key.
+    static func keyExpired(client: String) -> Message {
+        Message(
+            code: "key-expired",
+            severity: .warning,
+            summary: Localized(en: "its key has expired, or was rotated or revoked", zh: "所用密钥已过期、已轮换或已吊销"),
+            advice: Localized(
+                en: """
+                    give the program the current key of client \(client), or create a client for it with `wxkeeper \
+                    client add`. If it should no longer have access, stop it or block its address
+                    """,
+                zh: """
+                    请给程序换上客户端 \(client) 当前的密钥，或用 `wxkeeper client add` 另建客户端；\
+                    如果它不应再访问，请停掉它或封禁其地址
+                    """
+            )
+        )
+    }
 
     package static func permissionsChanged(client: String) -> Message {
         Message(
@@ -58,6 +80,7 @@ extension Message {
                 zh: "客户端 \(client) 没有 \(permission) 权限"
             ),
             advice: Localized(en: "add it to the client's \"can\" list", zh: "请把它加入该客户端的 can")
+                + .howToChange(client: client, option: "--can")
         )
     }
 
@@ -71,10 +94,11 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    add the address to the client's "from" list, or to node.trusted-proxies if it is your load balancer
+                    if that is your load balancer, add it to node.trusted-proxies. Otherwise add the address to the \
+                    client's "from" list
                     """,
-                zh: "请把该地址加入客户端的 from；如果它是负载均衡，请加入 node.trusted-proxies"
-            )
+                zh: "如果它是负载均衡，请加入 node.trusted-proxies；否则请把该地址加入客户端的 from"
+            ) + .howToChange(client: client, option: "--from")
         )
     }
 
@@ -88,6 +112,7 @@ extension Message {
                 zh: "客户端 \(client) 请求过于频繁（\(limit)）"
             ),
             advice: Localized(en: "slow down, or raise the limit", zh: "请降低频率，或调高限额")
+                + .howToChange(client: client, option: "--limits")
         )
     }
 
@@ -104,7 +129,7 @@ extension Message {
             advice: Localized(
                 en: "check the appid, or add it to the client's \"apps\" list",
                 zh: "请检查 appid，或把它加入该客户端的 apps"
-            )
+            ) + .howToChange(client: client, option: "--apps")
         )
     }
 
@@ -133,8 +158,8 @@ extension Message {
         severity: .info,
         summary: Localized(en: "appid is missing", zh: "缺少 appid"),
         advice: Localized(
-            en: "it can be omitted only if the client has access to exactly one app",
-            zh: "只有密钥仅对应一个应用时才能省略"
+            en: "send the appid parameter. It can be omitted only if the client has access to exactly one app",
+            zh: "请带上 appid 参数，只有密钥仅对应一个应用时才能省略"
         )
     )
 }

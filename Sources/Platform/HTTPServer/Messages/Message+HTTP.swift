@@ -19,9 +19,22 @@ extension Message {
                 en: "no such path\(optional: suggestion, prefix: " (did you mean ", suffix: "?)")",
                 zh: "路径不存在\(optional: suggestion, prefix: "（是不是 ", suffix: "？）")"
             ),
-            advice: Localized(en: "/openapi.yaml lists all paths", zh: "全部接口见 /openapi.yaml")
+            advice: Localized(
+                en: "check the program's base URL; /openapi.yaml lists all paths",
+                zh: "请检查程序里的接口地址，全部接口见 /openapi.yaml"
+            )
         )
     }
+
+    static let wrongPort = Message(
+        code: "wrong-port",
+        severity: .info,
+        summary: Localized(
+            en: "the request was sent to node.public, which serves only callbacks",
+            zh: "请求发到了 node.public，该端口只接收回调"
+        ),
+        advice: Localized(en: "point the program at the port of node.listen", zh: "请让程序改用 node.listen 的端口")
+    )
 
     package static func wrongMethod(allowed: String) -> Message {
         Message(
@@ -182,6 +195,19 @@ extension Message {
             advice: Localized(en: "use https://", zh: "请改用 https://")
         )
     }
+
+    static let handshakeFailed = Message(
+        code: "handshake-failed",
+        severity: .warning,
+        summary: Localized(en: "the TLS handshake failed", zh: "TLS 握手失败"),
+        advice: Localized(
+            en: """
+                make the program trust the certificate in node.tls, connect to a name that the certificate lists, and \
+                use TLS 1.2 or later
+                """,
+            zh: "请确认程序信任 node.tls 的证书、访问的域名与证书一致，且支持 TLS 1.2 及以上版本"
+        )
+    )
 
     package static func connectionsClosed(count: Int) -> Message {
         Message(

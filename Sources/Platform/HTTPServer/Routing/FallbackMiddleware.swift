@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 import HTTPTypes
 import Hummingbird
@@ -26,10 +27,17 @@ struct FallbackMiddleware: RouterMiddleware {
         if let response = await fallback(request, context) {
             return response
         }
+        let attribution = context.requester.attribution
+        attribution.update { details in
+            details.kind = .other
+            details.error = .unknownPath(suggestion: nil)
+        }
+
         // Suggest a path only to an authenticated client.
         let header = request.headers[.authorization]
         _ = try gatekeeper.authenticate(header, from: context.requester, isCrossSite: request.initiator == .otherSite)
         let suggestion = Suggestion.closest(to: request.uri.path, among: knownPaths)
+        attribution.update { $0.error = .unknownPath(suggestion: suggestion) }
         throw APIError(.notFound, .unknownPath(suggestion: suggestion))
     }
 }

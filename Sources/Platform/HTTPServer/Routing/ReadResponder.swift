@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 import FoundationEssentials
 import HTTPTypes
@@ -31,13 +32,15 @@ struct ReadResponder: Sendable {
     private let directory: CurrentDirectory
     private let log: RequestLog
     private let observer: any RequestObserver
+    private let outcomes: OutcomeLedger
 
-    init(_ table: RouteTable, directory: CurrentDirectory, log: RequestLog) {
+    init(_ table: RouteTable, directory: CurrentDirectory, log: RequestLog, outcomes: OutcomeLedger) {
         routesByPath = Dictionary(uniqueKeysWithValues: table.routes.filter { $0.read != nil }.map { ($0.path, $0) })
         gatekeeper = table.gatekeeper
         observer = table.observer
         self.directory = directory
         self.log = log
+        self.outcomes = outcomes
     }
 
     /// Starts a read, or returns nil if the router has to handle the request.
@@ -57,6 +60,7 @@ struct ReadResponder: Sendable {
     func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
         let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory)
         defer { observer.recordKeyUse(of: requester) }
+        requester.attribution.record(route: read.route)
         var request = ReadRequest(
             method: read.request.head.method == .POST ? .post : .get,
             path: read.route.path,
@@ -75,9 +79,11 @@ struct ReadResponder: Sendable {
             )
             guard let response = try read.route.read?(request) else { return nil }
             observer.recordRead(at: read.route.path, by: requester, hasFailed: false)
+            outcomes.record(requester, error: nil, query: request.query, authorization: read.request.authorization)
             return response
         } catch {
             observer.recordRead(at: read.route.path, by: requester, hasFailed: true)
+            outcomes.record(requester, error: error, query: request.query, authorization: read.request.authorization)
             log.record(error, from: requester.address)
             let language = Language(tag: read.request.head.headers.first(name: "Accept-Language"))
             return JSONResponse(read.route.formatError(error), in: language)

@@ -1,3 +1,4 @@
+import Alarms
 import HTTPTypes
 import Hummingbird
 import KeeperConfiguration
@@ -31,6 +32,7 @@ struct RootResponder: HTTPResponder {
     let directory: CurrentDirectory
     let log: RequestLog
     let observer: any RequestObserver
+    let outcomes: OutcomeLedger
 
     @concurrent
     func respond(to request: Request, context: Context) async throws -> Response {
@@ -49,19 +51,22 @@ struct RootResponder: HTTPResponder {
         var request = request
         request.body = requester.confirmingAccess(whileReading: request.body)
 
+        var thrown: APIError?
+        defer {
+            outcomes.record(requester, error: thrown, query: query, authorization: request.headers[.authorization])
+        }
         do {
             return try await router.respond(to: request, context: RouteContext(source: source))
         } catch let failure as APIError {
+            thrown = failure
             log.record(failure, from: requester.address)
             return Response(failure, to: request)
-        } catch let error as HTTPError where error.status == .notFound {
-            // This happens only on `node.public`, which does not fall back to the gateway.
-            return Response(APIError(.notFound, .unknownPath(suggestion: nil)), to: request)
         } catch {
             // Handlers also fail when the caller has disconnected. That is not a server error, and needs no response.
             guard channel.isActive else { throw error }
             let message = Message.internalError(error)
             log.warn(message)
+            requester.attribution.update { $0.error = message }
             return Response(APIError(.internalServerError, message), to: request)
         }
     }

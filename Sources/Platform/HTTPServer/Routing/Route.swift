@@ -1,3 +1,4 @@
+package import Alarms
 package import HTTPTypes
 package import Hummingbird
 package import KeeperConfiguration
@@ -32,6 +33,8 @@ package struct Route: Sendable {
     let handler: Handler
     /// Whether `node.public` serves it too.
     private(set) var isPublic = false
+    /// Nil if the outcomes of its requests are not counted.
+    private(set) var outcomeKind: Outcome.Kind?
     /// Runs before the access check.
     private(set) var middleware: (any MiddlewareProtocol<Request, Response, RouteContext>)?
 
@@ -49,6 +52,13 @@ package struct Route: Sendable {
         self.parameters = parameters
         self.read = read
         self.handler = handler
+        outcomeKind =
+            switch audience {
+            case .sdk, .client(.read): path.hasSuffix("token") ? .token : .ticket
+            case .client(.refresh): .report
+            case .client(.listen): .pull
+            case .client, .anyone, .peer: nil
+            }
     }
 
     /// Creates a route that always responds from memory.
@@ -68,6 +78,13 @@ package struct Route: Sendable {
     package func madePublic() -> Route {
         var route = self
         route.isPublic = true
+        return route
+    }
+
+    /// Returns a route whose outcomes are counted, although its audience is usually a person rather than a program.
+    package func counted(as kind: Outcome.Kind) -> Route {
+        var route = self
+        route.outcomeKind = kind
         return route
     }
 

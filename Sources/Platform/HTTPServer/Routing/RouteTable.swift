@@ -45,6 +45,7 @@ package struct RouteTable: Sendable {
     /// The router for `node.public`, where keys grant no access.
     func makePublicRouter() -> RouterResponder<RouteContext> {
         let router = Router(context: RouteContext.self)
+        router.add(middleware: PublicPortMiddleware())
         add(routes.filter(\.isPublic), to: router)
         return router.buildResponder()
     }

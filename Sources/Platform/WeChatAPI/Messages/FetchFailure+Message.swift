@@ -93,10 +93,13 @@ extension FetchFailure {
                 ),
                 advice: Localized(
                     en: """
-                        restore Redis, or switch the app to api: stable and reload every node (`systemctl reload \
-                        wxkeeper`)
+                        restore Redis. An app that is defined in the file can also be switched to api: stable, by \
+                        reloading every node (`systemctl reload wxkeeper`); other apps cannot be changed without Redis
                         """,
-                    zh: "请恢复 Redis，或把该应用改为 api: stable 并重新加载所有节点（`systemctl reload wxkeeper`）"
+                    zh: """
+                        请恢复 Redis。来自配置文件的应用也可以改为 api: stable 并重新加载所有节点\
+                        （`systemctl reload wxkeeper`）；其他应用在 Redis 恢复前无法修改
+                        """
                 )
             )
         case .otherAccount:
@@ -108,8 +111,11 @@ extension FetchFailure {
                     zh: "现有凭证是用另一组 corpid、secret 或 base-url 获取的"
                 ),
                 advice: Localized(
-                    en: "give the app the same settings on every node, then reload (`systemctl reload wxkeeper`)",
-                    zh: "请统一各节点上该应用的配置，然后重新加载（`systemctl reload wxkeeper`）"
+                    en: """
+                        wait for the change to reach every node. If the app is defined in the file, give it the same \
+                        settings on every node, then reload (`systemctl reload wxkeeper`)
+                        """,
+                    zh: "请等待修改同步到所有节点；来自配置文件的应用，请统一各节点的配置后执行 `systemctl reload wxkeeper`"
                 )
             )
         case .appRemoved:
@@ -117,7 +123,7 @@ extension FetchFailure {
                 code: "app-removed",
                 severity: .info,
                 summary: Localized(
-                    en: "a reload has just removed the app or changed its account",
+                    en: "the app has just been removed or moved to another account",
                     zh: "该应用刚从配置中移除，或已改用其他账号"
                 )
             )

@@ -1,5 +1,5 @@
 import KeeperCore
-import Localization
+package import Localization
 
 extension WeChatError {
     /// The summary ends with the errcode.
@@ -168,26 +168,7 @@ extension WeChatError {
                 )
             )
         case .wrongSecret:
-            Message(
-                code: "wrong-secret",
-                severity: .critical,
-                summary: Localized(
-                    en: "the AppSecret is wrong or has been reset",
-                    zh: "AppSecret 不正确，或已被重置"
-                ),
-                advice: Localized(
-                    en: """
-                        update the AppSecret on every node, then run `systemctl reload wxkeeper` (or `wxkeeper reload \
-                        --config FILE`). The app's secret setting in wxkeeper.yaml shows where it is stored. If it \
-                        comes from the environment, restart instead
-                        """,
-                    zh: """
-                        请在每个节点上更新 AppSecret，然后执行 `systemctl reload wxkeeper`\
-                        （或 `wxkeeper reload --config 配置文件`）。\
-                        AppSecret 的存放位置见 wxkeeper.yaml 中该应用的 secret 配置项；如果用的是环境变量，修改后需重启
-                        """
-                )
-            )
+            .wrongSecret(appid: appid)
         case .wrongAppID:
             Message(
                 code: "wrong-appid",
@@ -195,11 +176,13 @@ extension WeChatError {
                 summary: Localized(en: "WeChat does not recognize this appid or corpid", zh: "appid 或 corpid 不存在"),
                 advice: Localized(
                     en: """
-                        copy it again from WeChat's console and reload (`systemctl reload wxkeeper`). If it comes from \
-                        the environment, restart instead
+                        copy it again from WeChat's console, add the app with `wxkeeper app add`, and run `wxkeeper \
+                        app remove \(appid)`. If the app is defined in the file, correct it there and reload \
+                        (`systemctl reload wxkeeper`); if it comes from the environment, restart instead
                         """,
                     zh: """
-                        请从微信后台重新复制，然后重新加载（`systemctl reload wxkeeper`）；如果来自环境变量，修改后需重启
+                        请从微信后台重新复制，用 `wxkeeper app add` 重新添加，再执行 `wxkeeper app remove \(appid)`。\
+                        来自配置文件的应用，请修改文件后执行 `systemctl reload wxkeeper`；来自环境变量的，修改后需重启
                         """
                 )
             )
@@ -213,7 +196,7 @@ extension WeChatError {
                         check its permissions in WeChat's console, and remove unsupported types from the app's tickets
                         """,
                     zh: "请在微信后台查看接口权限，并从 tickets 中去掉不支持的类型"
-                )
+                ) + .howToChange(app: appid, option: "--tickets")
             )
         case .thirdPartyPlatform:
             Message(
@@ -262,5 +245,28 @@ extension WeChatError {
                 )
             )
         }
+    }
+}
+
+extension Message {
+    /// WeChat rejected the app's secret, in a token fetch or a login.
+    package static func wrongSecret(appid: String) -> Message {
+        Message(
+            code: "wrong-secret",
+            severity: .critical,
+            summary: Localized(en: "the AppSecret is wrong or has been reset", zh: "AppSecret 不正确，或已被重置"),
+            advice: Localized(
+                en: """
+                    enter the current AppSecret with `wxkeeper app set-secret \(appid)` or in the console. If the app \
+                    is defined in the file, update its secret on every node and reload (`systemctl reload \
+                    wxkeeper`); if it comes from the environment, restart instead
+                    """,
+                zh: """
+                    请执行 `wxkeeper app set-secret \(appid)`，或在控制台填入最新的 AppSecret。\
+                    来自配置文件的应用，请在每个节点上更新 secret 后执行 `systemctl reload wxkeeper`；\
+                    来自环境变量的，修改后需重启
+                    """
+            )
+        )
     }
 }

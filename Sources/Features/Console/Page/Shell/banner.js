@@ -12,7 +12,7 @@ import { button, icon, link, outdatedNote } from "../Parts/widgets.js";
 import { refreshButton, showChangeSecret } from "../Views/appForms.js";
 import { subscribersLink } from "../Views/callbacks.js";
 
-const TRAFFIC_PROBLEMS = ["quota-exceeded", "calls-failing"];
+const TRAFFIC_PROBLEMS = ["quota-exceeded", "requests-failing"];
 const WRONG_SECRET_ERRCODES = [40001, 40125];
 
 let isExpanded = false;

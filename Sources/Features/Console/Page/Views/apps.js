@@ -33,7 +33,8 @@ function credentialState({ appid, type, state }) {
   if (problemsAbout(appid, "address-rejected").length > 0) return ["critical", t("Calls rejected", "调用被拒")];
   const [quota] = problemsAbout(appid, "quota-exceeded");
   if (quota) return [quota.level, quotaState(quota)];
-  if (problemsAbout(appid, "calls-failing").length > 0) return ["critical", t("Calls failing", "调用失败")];
+  const [failing] = problemsAbout(appid, "requests-failing");
+  if (failing) return [failing.level, t("Requests failing", "请求失败")];
   if (type === "none") return ["", t("No token needed", "无需 token")];
   return ["healthy", t("Healthy", "正常")];
 }

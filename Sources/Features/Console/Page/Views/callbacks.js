@@ -14,9 +14,7 @@ import {
 
 const LATE_MS = 5 * MINUTE_MS;
 const RECENT_EVENT_COUNT = 20;
-const INBOX_PROBLEMS = [
-  "events-waiting", "events-lost", "replies-failing", "inbox-filling", "inbox-failing", "subscriber-blocked",
-];
+const INBOX_PROBLEMS = ["events-waiting", "events-lost", "inbox-filling", "inbox-failing", "subscriber-blocked"];
 
 export function callbacksView() {
   const inbox = resource("inbox", "inbox", 1900);

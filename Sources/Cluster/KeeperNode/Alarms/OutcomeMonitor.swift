@@ -1,0 +1,45 @@
+import Alarms
+import KeeperConfiguration
+import KeeperCore
+import Threads
+
+/// Collects every node's recent outcomes, and raises the alarms about programs whose requests are failing.
+///
+/// It asks the nodes directly, so it uses no space in Redis and keeps working while Redis is unavailable.
+struct OutcomeMonitor {
+    private static let period = Duration.seconds(5)
+    /// If no node has asked for our outcomes for this long, the leader cannot be relied on to report them.
+    private static let maxUnsharedTime = Duration.seconds(30)
+
+    let ledger: OutcomeLedger
+    let peers: PeerClient
+    let table: ReadTable
+    let directory: CurrentDirectory
+    let board: AlarmBoard
+
+    /// Runs until the task is cancelled.
+    func run() async {
+        while await Task.pause(for: Self.period) {
+            var tables = await peerTables()
+            ledger.update(following: Array(tables.values))
+            tables[table.node.me.name] = ledger.table
+
+            let alarms = Alarm.requestsFailing(in: tables, directory: directory.value)
+            let isShared = ledger.timeSinceShared < Self.maxUnsharedTime
+            board.set(isShared ? AlarmBoard.Alarms(shared: alarms) : AlarmBoard.Alarms(own: alarms), from: "outcomes")
+        }
+    }
+
+    private func peerTables() async -> [NodeName: OutcomeTable] {
+        await withTaskGroup(of: (NodeName, OutcomeTable?).self) { group in
+            for node in table.node.peers {
+                group.addTask { [peers] in (node.name, await peers.outcomes(of: node)) }
+            }
+            var tables: [NodeName: OutcomeTable] = [:]
+            for await (name, outcomes) in group {
+                tables[name] = outcomes
+            }
+            return tables
+        }
+    }
+}

@@ -1,0 +1,58 @@
+import Basics
+package import KeeperConfiguration
+package import KeeperCore
+import Localization
+
+extension Alarm {
+    private static let maxOutcomeAlarms = 50
+    /// If a cause needs different advice for more programs than this, they probably share a deeper cause.
+    private static let maxAlarmsPerCause = 3
+
+    /// Returns the alarms about programs whose requests are failing, given every node's `OutcomeLedger.table`.
+    ///
+    /// A program is in at most one alarm, which it shares with the programs that fail for the same reason. The alarm
+    /// is on the console after a minute, and goes to the webhook after five.
+    package static func requestsFailing(in tables: [NodeName: OutcomeTable], directory: Directory) -> [Alarm] {
+        let allSeries = Set(tables.values.flatMap(\.rows.keys))
+        let failing = allSeries.compactMap { series in
+            FailingSeries.find(series, in: tables.compactMapValues { $0.rows[series] })
+        }
+        let ranked = failing.map { (series: $0, rank: $0.rank) }.sorted { $0.rank < $1.rank }.map(\.series)
+        let programs = ranked.grouped(by: \.programID).map { $0[0] }
+
+        // Keep possible scanners out of the alarms about the operator's own programs.
+        let byCause = programs.grouped(by: \.series.isConclusive).flatMap { $0.grouped(by: \.cause.causeID) }
+        let groups = byCause.flatMap { sameCause in
+            let byAdvice = sameCause.grouped(by: \.cause.advice)
+            return byAdvice.count <= maxAlarmsPerCause ? byAdvice : [sameCause]
+        }
+        return groups.prefix(maxOutcomeAlarms).map { Alarm(about: $0, directory: directory) }
+    }
+
+    private init(about group: [FailingSeries], directory: Directory) {
+        let first = group[0]
+        let isAboutOneApp = group.allSatisfy { $0.series.app == first.series.app }
+        let app = isAboutOneApp ? first.series.app.flatMap(directory.app(id:)) : nil
+        self.init(.requestsFailing(group), about: app.map { CredentialID($0.id) }, isUrgent: true)
+        // The name must not change as more of the group becomes due, or the alarm would be sent again.
+        subject.name = group.map(\.programID).min()
+        isConsoleOnly = !first.isDueForWebhook
+    }
+}
+
+extension FailingSeries {
+    /// Sorts the most serious first, in the same order on every node.
+    fileprivate var rank: (Int, Int, String) {
+        let name = [programID, series.kind.rawValue, series.app, series.path].compactMap(\.self).joined(separator: " ")
+        return (isDueForWebhook ? 0 : 1, series.isConclusive ? 0 : 1, name)
+    }
+
+    fileprivate var programID: String {
+        switch series.program {
+        case .client(let id), .lockedOut(let id, _), .subscriber(let id): id
+        // Many programs may share the address of a load balancer.
+        case .unknown(let address, _), .keyless(let address): "\(address) \(cause.code)"
+        case .weChat, .scanner: series.app ?? ""
+        }
+    }
+}

@@ -1,0 +1,29 @@
+/// Identifies the requests that are judged together.
+struct OutcomeSeries: Hashable, Codable, Sendable {
+    /// Each pool has its own capacity, so that unauthenticated callers cannot displace known programs.
+    enum Pool {
+        case knownPrograms, credentials, paths, addresses
+    }
+
+    let program: Outcome.Program
+    let kind: Outcome.Kind
+    var app: String?
+    var path: String?
+    /// The failure's code, for callers that are known only by their address.
+    var reason: String?
+
+    var pool: Pool {
+        switch program {
+        case .client: path == nil ? .knownPrograms : .paths
+        case .lockedOut, .subscriber, .weChat(isVerified: true): .knownPrograms
+        case .unknown(_, credential: .some): .credentials
+        case .unknown, .scanner, .keyless, .weChat: .addresses
+        }
+    }
+
+    /// Whether failures show that one of the operator's programs is broken.
+    ///
+    /// The other series may be a scanner, or one path of a program that works otherwise. They are reported only if
+    /// all their requests fail, and only on the console.
+    var isConclusive: Bool { pool == .knownPrograms || pool == .credentials }
+}

@@ -1,0 +1,23 @@
+import Alarms
+import HTTPTypes
+import Hummingbird
+
+/// Notes the requests that `node.public` has no route for, so that operators learn of a client that uses this port.
+struct PublicPortMiddleware: RouterMiddleware {
+    @concurrent
+    func handle(
+        _ request: Request,
+        context: RouteContext,
+        next: @concurrent (Request, RouteContext) async throws -> Response
+    ) async throws -> Response {
+        do {
+            return try await next(request, context)
+        } catch let error as HTTPError where error.status == .notFound {
+            context.requester.attribution.update { details in
+                details.kind = .other
+                details.error = .wrongPort
+            }
+            throw error
+        }
+    }
+}

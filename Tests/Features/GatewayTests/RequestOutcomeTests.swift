@@ -1,0 +1,82 @@
+import Localization
+import Testing
+import WeChatSimulator
+
+@testable import Alarms
+@testable import CallLog
+@testable import KeeperServer
+@testable import ServerFixtures
+
+@Suite struct RequestOutcomeTests {
+    private static let dropIn = "/cgi-bin/token?grant_type=client_credential&appid=wx1&secret="
+    private static let login = "/sns/jscode2session?appid=wx1&secret=web-key&js_code=x&grant_type=authorization_code"
+    private static let clients =
+        TestConfiguration.gatewayClients + TestConfiguration.client("web", "can: [login], apps: all")
+    private static let shop = Outcome.Program.client(id: "shop")
+
+    @Test(arguments: [
+        (http("GET /token?appid=wxK", key: "shop-key"), shop, "app-not-allowed"),
+        (http("DELETE /token", key: "shop-key"), shop, "wrong-method"),
+        (http("GET /events", key: "shop-key"), shop, "permission-missing"),
+        (http("GET /api\(dropIn)shop-key"), shop, "wrong-base-url"),
+        (http("GET /cgi-bin/menu/get?access_token=bot-key"), .client(id: "bot"), "gateway.path"),
+        (http("GET \(dropIn)far-key"), .lockedOut(client: "far", address: "127.0.0.1"), "address-not-allowed"),
+        (http("GET /token", key: "guess"), .unknown(address: "127.0.0.1", credential: nil), "key-unknown"),
+        ("nonsense\r\n\r\n", .unknown(address: "127.0.0.1", credential: nil), "malformed-request"),
+    ])
+    func `a rejection counts against its program`(request: String, program: Outcome.Program, code: String) async throws
+    {
+        try await TestServer.with(TestConfiguration.standard + Self.clients) { node in
+            _ = try await node.send(request)
+
+            let rows = node.fake.outcomes.table.rows
+            #expect(Set(rows.keys.map(\.program)) == [program])
+            #expect(Set(rows.values.map(\.cause?.code)) == [code])
+        }
+    }
+
+    @Test(arguments: [("10.0.0.7", true), ("203.0.113.7", false)])
+    func `a wrong secret can reach the webhook only from a private address`(
+        address: String,
+        canReach: Bool
+    ) async throws {
+        try await TestServer.with { node in
+            _ = try await node.get(Self.dropIn + TestConfiguration.appSecret, headers: ["X-Forwarded-For: \(address)"])
+
+            #expect(node.fake.outcomes.table.rows.keys.contains { $0.isConclusive } == canReach)
+        }
+    }
+
+    @Test func `scans, health checks and a user's bad code are not failures of a program`() async throws {
+        try await TestServer.withSimulator(clients: Self.clients) { node, _ in
+            for target in ["/.env", "/readyz", "/status", "/callback/wx1", Self.login] {
+                _ = try await node.get(target)
+            }
+
+            #expect(node.fake.outcomes.table.rows.isEmpty)
+            let metrics = try await node.get("/metrics", key: "watcher-key").body
+            #expect(metrics.contains(#"wxkeeper_requests_total{client="web",kind="login",outcome="served"} 1"#))
+        }
+    }
+
+    @Test func `a login after the AppSecret was reset fails with the advice to set it`() async throws {
+        try await TestServer.withSimulator(clients: Self.clients) { node, wechat in
+            wechat.put(SimulatedApp(id: "wx1", secret: "reset"))
+            _ = try await node.get(Self.login)
+
+            let logins = OutcomeSeries(program: .client(id: "web"), kind: .login, app: "wx1")
+            let advice = node.fake.outcomes.table.rows[logins]?.cause?.advice()
+            #expect(advice?.contains("`wxkeeper app set-secret wx1`") == true)
+        }
+    }
+
+    @Test func `failing keyless calls cannot flush the call log`() async throws {
+        try await TestServer.withSimulator(clients: Self.clients) { node, _ in
+            for _ in 1...110 {
+                _ = try await node.get("/sns/userinfo?access_token=guess")
+            }
+
+            #expect(node.server.callLog.traffic.recorder.take().failed.count == 100)
+        }
+    }
+}

@@ -1,0 +1,136 @@
+import KeeperConfiguration
+import KeeperCore
+import Localization
+import Testing
+
+@testable import Alarms
+@testable import NodeFixtures
+
+@Suite struct OutcomeTests {
+    /// Three nodes behind a round-robin balancer, with a fake clock.
+    private struct Cluster {
+        var tables = [OutcomeTable](repeating: OutcomeTable(), count: 3)
+        var now = Instant.origin
+        var turn = 0
+
+        /// Sends requests at every step, each time to the next node.
+        mutating func run(for seconds: Int, every step: Int = 5, _ requests: (_ node: Int) -> [Outcome]) {
+            for _ in 0..<seconds / step {
+                turn = (turn + 1) % tables.count
+                for outcome in requests(turn) {
+                    tables[turn].add(outcome, at: now)
+                }
+                now = now + .seconds(step)
+                let before = tables
+                for node in tables.indices {
+                    tables[node].update(following: before.indices.filter { $0 != node }.map { before[$0] }, at: now)
+                }
+            }
+        }
+
+        func alarms() throws -> [Alarm] {
+            let named = tables.enumerated().map { (NodeName("n\($0)"), $1.relative(to: now)) }
+            let directory = Directory(try makeConfiguration(""))
+            return Alarm.requestsFailing(in: Dictionary(uniqueKeysWithValues: named), directory: directory)
+        }
+    }
+
+    private var cluster = Cluster()
+
+    @Test(arguments: [1, 10, 30])
+    mutating func `failing logins are red after a minute and sent after five, although reads work`(step: Int) throws {
+        let requests = [failed(), served(app: "wx2"), served(.token), served(.token)]
+        cluster.run(for: 30, every: step) { _ in requests }
+        #expect(try cluster.alarms().isEmpty)
+
+        cluster.run(for: 60, every: step) { _ in requests }
+        let message = try #require(try cluster.alarms().first).message
+        #expect(message.severity == .critical)
+        #expect(message.text().hasPrefix("logins are failing for client shop (wx1)"))
+        #expect(message.sentence().hasSuffix("broken; fix it"))
+
+        cluster.run(for: 180, every: step) { _ in requests }
+        #expect(try cluster.alarms().map(\.isConsoleOnly) == [true])
+        cluster.run(for: 60, every: step) { _ in requests }
+        #expect(try cluster.alarms().map(\.isConsoleOnly) == [false])
+    }
+
+    @Test mutating func `the alarm clears soon after requests are served again`() throws {
+        cluster.run(for: 400) { _ in [failed()] }
+        cluster.run(for: 15) { _ in [served()] }
+        #expect(try cluster.alarms().isEmpty)
+    }
+
+    @Test mutating func `the alarm clears when the program has gone away`() throws {
+        cluster.run(for: 400) { _ in [failed()] }
+        cluster.run(for: 35) { _ in [] }
+        #expect(try cluster.alarms().isEmpty)
+    }
+
+    @Test mutating func `two bursts of failures raise no alarm`() throws {
+        cluster.run(for: 10) { _ in [failed(), failed()] }
+        cluster.run(for: 400) { _ in [] }
+        cluster.run(for: 10) { _ in [failed(), failed()] }
+        #expect(try cluster.alarms().isEmpty)
+    }
+
+    @Test(arguments: ["wx1", nil])
+    mutating func `a minority of failures raises no alarm, even if their app is unknown`(app: String?) throws {
+        cluster.run(for: 400) { _ in [failed(app: app), served(), served()] }
+        #expect(try cluster.alarms().isEmpty)
+    }
+
+    @Test mutating func `a node that alone fails every request is named`() throws {
+        cluster.run(for: 90) { node in [node == 2 ? failed() : served()] }
+        #expect(try cluster.alarms().first?.message.text().contains("on node n2") == true)
+    }
+
+    @Test mutating func `fifty programs with one cause share one alarm`() throws {
+        cluster.run(for: 90, every: 10) { _ in (1...50).map { failed(by: .client(id: "c\($0)"), advice: "fix c\($0)") }
+        }
+        #expect(try cluster.alarms().count == 1)
+    }
+
+    @Test mutating func `guessed keys are never sent to the webhook, but a repeated one is`() throws {
+        var guesses = 0
+        func guess() -> Outcome {
+            guesses += 1
+            return failed(by: .unknown(address: "10.0.0.2", credential: "\(guesses)"))
+        }
+        cluster.run(for: 330, every: 30) { _ in (1...300).map { _ in guess() } }
+        #expect(try cluster.alarms().map(\.isConsoleOnly) == [true])
+        #expect(cluster.tables.allSatisfy { $0.rows.count <= OutcomeTable.maxRowsPerPool + 1 })
+
+        let stale = failed(by: .unknown(address: "10.0.0.2", credential: "stale"))
+        cluster.run(for: 330, every: 15) { _ in (1...10).map { _ in guess() } + [stale] }
+        #expect(try cluster.alarms().map(\.isConsoleOnly) == [false])
+    }
+
+    @Test mutating func `a flood of unknown callers does not hide a client`() throws {
+        let flood = (1...300).map { failed(by: .unknown(address: "\($0)", credential: "guess")) }
+        cluster.run(for: 90, every: 30) { _ in flood + [failed()] }
+        #expect(cluster.tables.allSatisfy { $0.rows.keys.contains { $0.program == .client(id: "shop") } })
+    }
+
+    @Test mutating func `forged pushes raise no alarm while genuine ones arrive`() throws {
+        let forged = failed(.push, by: .weChat(isVerified: false))
+        let genuine = Outcome(of: .push, by: .weChat(isVerified: true), app: "wx1", failure: nil)
+        cluster.run(for: 400) { _ in [forged, forged, genuine] }
+        #expect(try cluster.alarms().isEmpty)
+    }
+}
+
+private func served(_ kind: Outcome.Kind = .login, app: String = "wx1") -> Outcome {
+    Outcome(of: kind, by: .client(id: "shop"), app: app, failure: nil)
+}
+
+private func failed(
+    _ kind: Outcome.Kind = .login,
+    by program: Outcome.Program = .client(id: "shop"),
+    app: String? = "wx1",
+    advice: String = "fix it"
+) -> Outcome {
+    let summary = Localized(verbatim: "broken")
+    let cause = Message(code: "broken", severity: .info, summary: summary, advice: Localized(verbatim: advice))
+    return Outcome(of: kind, by: program, app: app, failure: cause)
+}
