@@ -61,7 +61,9 @@ package final class OutcomeLedger: Sendable {
         return table
     }
 
-    /// Drops old outcomes, and starts to count the requests that fail on other nodes. Call it every few seconds.
+    /// Drops old outcomes, and starts to count the requests that fail on other nodes.
+    ///
+    /// Call it every few seconds.
     package func update(following peers: [OutcomeTable]) {
         state.withLock { $0.table.update(following: peers, at: now) }
     }

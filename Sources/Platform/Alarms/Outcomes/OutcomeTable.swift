@@ -16,7 +16,9 @@ package struct OutcomeTable: Equatable, Codable, Sendable {
     }
 
     struct Row: Equatable, Codable {
-        /// Oldest first. Quiet periods have no slices, so the row of a program with few requests reaches further back.
+        /// Oldest first.
+        ///
+        /// Quiet periods have no slices, so the row of a program with few requests reaches further back.
         var slices: [Slice] = []
         /// The most common cause among recent failures.
         private(set) var cause: Message?

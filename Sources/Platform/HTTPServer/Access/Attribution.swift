@@ -25,7 +25,9 @@ package final class Attribution: Sendable {
         package var kind: Outcome.Kind?
         /// The path, with any possible secrets masked.
         package var path: String?
-        /// The appid as the caller sent it, on the paths that accept it in the body. It is untrusted.
+        /// The appid as the caller sent it, on the paths that accept it in the body.
+        ///
+        /// It is untrusted.
         package var requestedApp: String?
         /// What the caller sent in place of a valid key.
         var rejectedKey: Secret?

@@ -36,7 +36,9 @@ final class ExchangeHandler: ChannelDuplexHandler {
         let isOwnPath: @Sendable (_ target: String) -> Bool
         /// Whether the node is about to stop, in which case callers should reconnect to another node.
         let isDraining: @Sendable () -> Bool
-        /// Counts TLS and HTTP errors. Nil on `node.public`, where scanners cause them all day.
+        /// Counts TLS and HTTP errors.
+        ///
+        /// Nil on `node.public`, where scanners cause them all day.
         var outcomes: OutcomeLedger?
     }
 

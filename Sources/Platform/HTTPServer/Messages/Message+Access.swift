@@ -28,7 +28,9 @@ extension Message {
         )
     )
 
-    /// For operators only. The caller gets the same error as for an unknown key.
+    /// For operators only.
+    ///
+    /// The caller gets the same error as for an unknown key.
     static func keyExpired(client: String) -> Message {
         Message(
             code: "key-expired",
