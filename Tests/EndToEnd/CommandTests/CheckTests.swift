@@ -124,11 +124,11 @@ import WeChatSimulator
         try await Machine.with { machine in
             let port = try machine.sandbox.port()
             let script = """
-                import socket
+                import contextlib, socket
                 server = socket.create_server(("127.0.0.1", \(port)))
                 print("bound")
                 while True:
-                    with server.accept()[0] as connection:
+                    with server.accept()[0] as connection, contextlib.suppress(ConnectionError):
                         while request := connection.recv(99999):
                             connection.send(b"-\(reply)\\r\\n" if b"EVAL" in request else b"+OK\\r\\n")
                 """
