@@ -31,10 +31,14 @@ import WeChatSimulator
             try machine.configure("clients: [\(admin), { id: shop, key: { value: \(clientKey)2 }, apps: [\(appid)] }]")
             try await machine.serve()
 
-            try await machine.run("\(asAdmin) app import \(appid) && sed -i 2,3d a.yaml").checked()
+            let reload = "wxkeeper reload --config a.yaml"
+            try await machine.run("\(asAdmin) app import \(appid)").checked()
+            #expect(try await machine.run(reload).errors.contains("is ignored"))
+
+            try await machine.run("sed -i 2,3d a.yaml").checked()
 
             #expect(try await machine.run(check).checked().contains(appid))
-            #expect(try await machine.run("wxkeeper reload --config a.yaml").checked().contains("apps: 1"))
+            #expect(try await machine.run(reload).checked().contains("apps: 1"))
         }
     }
 

@@ -19,7 +19,8 @@ import Testing
 
         try #require(found.map(\.line) == [2, 3, 5, 6, 7, nil])
         let misspelling = """
-            wxkeeper.yaml:3: apps[0].api: invalid value "stabel". Expected one of: stable, classic. Did you mean stable?
+            wxkeeper.yaml:3: apps[0].api: invalid value "stabel". Expected one of: stable, classic, none. \
+            Did you mean stable?
             """
         #expect(found[1].description == misspelling)
         #expect(found[2].text(in: .chinese).hasSuffix("是不是想写 listen？"))
