@@ -22,6 +22,7 @@ package struct Node: Sendable {
     /// immediately, before `updateSituation` has replanned anything.
     private var plannedFor: Situation
     private var lastReload = Instant.origin
+    private var nextJumpCheck = Instant.origin
 
     /// The last `StoreReply.server`, or nil before the store's first reply.
     private var server: UInt64?
@@ -126,6 +127,8 @@ package struct Node: Sendable {
         case .inventoriesCompared(let comparison):
             state.comparison = comparison
             handover.otherSecrets = comparison.otherSecrets
+        case .clockJumped(let amount):
+            checkCredentials(after: ClockJump(clock: .machine, amount: amount))
         case .stepDown:
             resign(.requested)
         case .leave:
@@ -173,6 +176,33 @@ package struct Node: Sendable {
         situation.isStoreUnavailable = storeHealth.isStoreUnavailable
         situation.isIsolated = now - lastConfirmation >= context.schedule.isolatedAfter
         return situation
+    }
+
+    // MARK: Clock jumps
+
+    /// Updates the store's offset.
+    ///
+    /// After a pause, the store's clock shows the lost time even before this machine's clock has been corrected.
+    private mutating func observeClock(of reply: StoreReply) {
+        let expected = storeTime(at: context.now) ?? reply.time
+        context.storeOffset = reply.time - context.now
+        context.knowsStoreOffset = true
+
+        let amount = reply.time - expected
+        if amount.isAbove(Schedule.clockTolerance) {
+            checkCredentials(after: ClockJump(clock: .store, amount: amount))
+        }
+    }
+
+    /// See `LostTime`.
+    private mutating func checkCredentials(after jump: ClockJump) {
+        let start = max(context.now, nextJumpCheck)
+        if start == context.now {
+            context.note(.clockJumped(by: jump.amount))
+            nextJumpCheck = start + Schedule.jumpCheckSpacing
+            reread(credentials.ids)
+        }
+        credentials.checkAll(after: jump, from: start, &context)
     }
 
     // MARK: The configuration
@@ -424,8 +454,7 @@ package struct Node: Sendable {
         observeMembers(reply)
         updateSituation()
 
-        context.storeOffset = reply.time - context.now
-        context.knowsStoreOffset = true
+        observeClock(of: reply)
         observeRecords(tick.reads, in: reply, sentAt: sentAt)
 
         // `observeServer` has already handled a new server. After `FLUSHALL` the server is the same, but the list of

@@ -96,8 +96,8 @@ package struct Schedule: Equatable, Sendable {
     static let retryPause = Duration.milliseconds(250)
     /// Followers give the leader this long to restore a record before they restore it themselves.
     static let restoreDelay = Duration.seconds(1)
-    /// A change in the store's clock that is larger than this counts as a jump.
-    static let clockTolerance = Duration.seconds(5)
+    /// A change in the store's or the machine's clock that is larger than this counts as a jump.
+    package static let clockTolerance = Duration.seconds(5)
 
     // MARK: Callers and other nodes
 
@@ -210,6 +210,10 @@ package struct Schedule: Equatable, Sendable {
     ///
     /// With more than 3000 apps, a round therefore takes longer than `watch`.
     static let checkSpacing = Duration.milliseconds(20)
+    /// The minimum time between two rounds of checks that clock jumps cause.
+    static let jumpCheckSpacing = Duration.seconds(2)
+    /// After a clock jump, tickets are checked this much later than tokens.
+    static let ticketCheckDelay = Duration.seconds(1)
     /// The daily limit on an app's unplanned rotations.
     ///
     /// WeChat allows a new account 2000 calls.

@@ -121,7 +121,7 @@ package protocol NodeAPI: Sendable {
 }
 
 extension NodeAPI {
-    /// The members that are not running, sorted by name. Empty on a single node.
+    /// The members that are not running, sorted by name.
     ///
     /// While the store is unavailable, this is what the node last knew.
     package var absentMembers: [NodeName] {

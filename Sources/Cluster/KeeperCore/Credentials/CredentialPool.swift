@@ -166,6 +166,14 @@ struct CredentialPool {
         }
     }
 
+    /// Schedules a check of every credential, spread out from `start` on.
+    mutating func checkAll(after jump: ClockJump, from start: Instant, _ context: inout NodeContext) {
+        for (position, id) in ids.enumerated() {
+            entries[id]?.keeper.check(after: jump, at: start + Schedule.checkSpacing * position, context)
+        }
+        settle(ids, &context)
+    }
+
     // MARK: Settling
 
     /// Publishes and replans these credentials after a change that affects them all.

@@ -25,6 +25,8 @@ package indirect enum Event: Sendable {
     case configured([AppSpec], changed: Set<AppID>? = nil)
     /// The shell has compared this node's `Inventory` with its peers' inventories.
     case inventoriesCompared(Comparison)
+    /// The machine's time of day has jumped, by a negative amount if it went back.
+    case clockJumped(by: Duration)
     /// An operator has asked this node to step down.
     case stepDown
     /// The process is shutting down.

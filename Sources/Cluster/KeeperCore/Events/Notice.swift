@@ -10,6 +10,7 @@ package enum Notice: Hashable, Sendable {
     case storeRecovered
     /// The store was restarted, failed over or emptied.
     case storeReplaced
+    case clockJumped(by: Duration)
 
     /// WeChat returned a different credential than before.
     case fetched(CredentialID, Credential, took: Duration)

@@ -191,6 +191,9 @@ extension CredentialKeeper {
     private mutating func handleResult(_ new: Credential, from fetch: Fetch, _ context: inout NodeContext) {
         retry.reset()
         watch.fetchSucceeded(context)
+        if let lastJumpAt = lostTime?.lastJumpAt, fetch.startedAt >= lastJumpAt {
+            lostTime = nil
+        }
 
         if let old = current, old.token == new.token {
             if liveness.isDead {
@@ -290,9 +293,9 @@ extension CredentialKeeper {
         new.earlier = [old.fingerprint] + old.earlier.prefix(Schedule.earlierTokens - 1)
         if fetch.cause == .watch {
             // The routine check returned a different token. Another program must have replaced the old one, unless it
-            // was about to expire anyway or our own cluster may have replaced it.
+            // may have been about to expire anyway, or our own cluster may have replaced it.
             let isEarly = old.expiresAt - context.now > context.schedule.overlap + Schedule.clockTolerance
-            let isUnexpected = !liveness.isInDoubt && new.outranks(old)
+            let isUnexpected = !liveness.isInDoubt && new.outranks(old) && lostTime == nil
             new.cause = isEarly && isUnexpected ? .diedEarly : .due
         }
         return new
@@ -304,7 +307,7 @@ extension CredentialKeeper {
     /// the old ticket.
     private func trustedExpiry(of new: Credential, from fetch: Fetch, _ schedule: Schedule) -> Instant {
         let minimum = fetch.startedAt + schedule.trust(in: new)
-        guard let old = current, old.matches(fetch.spec) else { return minimum }
+        guard let old = current, old.matches(fetch.spec), lostTime == nil else { return minimum }
 
         let known = old.token == new.token ? old.expiresAt : old.fetchedAt + new.lifetime
         return max(minimum, known)

@@ -115,6 +115,9 @@ extension CredentialKeeper {
         if liveness.isInDoubt {
             planFetch(.doubt, notBefore: limiter.nextRepair(isDead: false), &plan, context)
         }
+        if let lostTime {
+            planFetch(after: lostTime, &plan, context)
+        }
 
         guard !policy.fetchRotates else { return }
         let mustStoreProvisional = isProvisional && duty == .lead
@@ -125,6 +128,15 @@ extension CredentialKeeper {
         // forced refresh.
         if let doubtSince = liveness.doubtSince, context.situation.isStoreUnavailable {
             planFetch(.reconcile, notBefore: doubtSince + context.situation.maxCallWindow, &plan, context)
+        }
+    }
+
+    /// See `LostTime`.
+    private func planFetch(after lostTime: LostTime, _ plan: inout Plan, _ context: NodeContext) {
+        if !policy.fetchRotates {
+            planFetch(.watch, notBefore: lostTime.checkAt ?? .never, &plan, context)
+        } else if lostTime.checkAt == nil {
+            planFetch(.due, notBefore: lostTime.earliestExpiry - context.schedule.repairSpacing, &plan, context)
         }
     }
 
@@ -219,6 +231,9 @@ extension CredentialKeeper {
                 plan.consider(.probe, at: context.now)
             }
             plan.consider(.probe, at: watch.nextExtraCheck)
+            if policy.fetchRotates, let checkAt = lostTime?.checkAt {
+                plan.consider(.probe, at: checkAt)
+            }
 
             let canFetch = watchesByFetching && retry.notBefore <= watch.nextRoutineCheck
             plan.consider(canFetch ? .fetch(.watch) : .probe, at: watch.nextRoutineCheck)

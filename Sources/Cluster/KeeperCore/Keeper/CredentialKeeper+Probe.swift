@@ -24,6 +24,17 @@ extension CredentialKeeper {
         }
     }
 
+    /// Schedules a check at `time`, because the credential may have expired unnoticed.
+    mutating func check(after jump: ClockJump, at time: Instant, _ context: NodeContext) {
+        guard let current else { return }
+        // A ticket is fetched with its app's token, which may have to be replaced first.
+        let checkAt = id.isTicket ? time + Schedule.ticketCheckDelay : time
+        lostTime = lostTime ?? LostTime(of: current)
+        lostTime?.record(jump, at: context.now, checkAt: checkAt)
+        watch.clearCachedResult()
+        polling.askLeaderSoon()
+    }
+
     mutating func probe(_ context: inout NodeContext) {
         guard let current else { return }
         activity = .probing(current.fingerprint, isReported: demand.hasReport)
@@ -68,6 +79,10 @@ extension CredentialKeeper {
             }
         }
 
+        if policy.fetchRotates {
+            lostTime?.probeEnded(outcome, context)
+        }
+
         // Operators should know that the token cannot be checked.
         if isUncheckable, context.situation.isLeader {
             retry.recordRepeatedProbeFailure(with: outcome.failure)
@@ -86,7 +101,7 @@ extension CredentialKeeper {
     private mutating func handleDeadToken(_ credential: Credential, errcode: Int, _ context: inout NodeContext) {
         // Without the store, a node cannot know whether another one has replaced the token.
         let hasSeenAllCalls = duty(context) == .lead && !credential.isProvisional
-        let hasExpired = credential.expiresAt <= context.now
+        let hasExpired = credential.expiresAt <= context.now || lostTime?.explainsDeath(at: context.now) == true
 
         if liveness.isInDoubt {
             liveness.recordExpectedDeath()

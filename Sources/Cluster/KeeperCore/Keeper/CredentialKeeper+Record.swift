@@ -155,7 +155,19 @@ extension CredentialKeeper {
         // We may have read this version while the store's clock was far ahead, and wrongly treated it as expired.
         let isAliveInStore = stored.expiresAt > reading.storeTime + Schedule.clockTolerance
         let wasMisread = ours.expiresAt <= context.now && isAliveInStore
-        return isTie || wasMisread
+        return isTie || wasMisread || correctsLostTime(theirs, of: ours, context)
+    }
+
+    /// Whether a follower that may have been paused should take its credential's expiry from the record.
+    ///
+    /// It may be the store's clock that is wrong, until the leader rewrites the record. So the record can neither
+    /// extend the original lifetime nor end it now.
+    private func correctsLostTime(_ theirs: Credential, of ours: Credential, _ context: NodeContext) -> Bool {
+        guard let lostTime, !context.situation.isLeader else { return false }
+        guard (theirs.expiresAt - ours.expiresAt).isAbove(Schedule.clockTolerance) else { return false }
+        let extendsLifetime = theirs.expiresAt > lostTime.latestExpiry + Schedule.expiryTolerance
+        let endsSoon = theirs.expiresAt < context.now + context.schedule.overlap
+        return !extendsLifetime && !endsSoon
     }
 
     /// Whether a record may replace a provisional credential, even though the record may predate the outage.

@@ -63,6 +63,8 @@ struct CredentialKeeper {
     var retry = Retry()
     var limiter = RotationLimiter()
     var polling = PeerPolling()
+    /// Nil unless a clock has jumped since `current` was fetched.
+    var lostTime: LostTime?
 
     init(_ spec: CredentialSpec, isAwaited: Bool, jitter: Double) {
         self.spec = spec
@@ -140,6 +142,7 @@ struct CredentialKeeper {
             liveness.tokenWasReplaced(by: new)
             watch.tokenWasReplaced(context)
             retry.reset()
+            lostTime = nil
             adoptedAt = context.now
             firstFetchedAt = new.fetchedAt
         }

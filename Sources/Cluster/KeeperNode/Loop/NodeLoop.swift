@@ -1,3 +1,4 @@
+import Basics
 import KeeperConfiguration
 import KeeperCore
 import NIOCore
@@ -24,6 +25,7 @@ struct NodeLoop: Sendable {
     private let eventLoop: any EventLoop
 
     private var node: Node
+    private var wallOffset: Duration
     private var timer: Timer?
     private var observers: [LoopInbox.Observer] = []
     private var callers: [WaiterID: LoopInbox.Caller] = [:]
@@ -49,6 +51,7 @@ struct NodeLoop: Sendable {
         self.mirrors = mirrors
         self.clock = clock
         self.eventLoop = eventLoop
+        wallOffset = clock.wallOffset
     }
 
     /// Runs until the inbox is closed or the task is cancelled, and then resumes all waiting callers and observers.
@@ -56,6 +59,7 @@ struct NodeLoop: Sendable {
         await withDiscardingTaskGroup { group in
             handle(.woke, in: &group)
             for await input in inbox.inputs {
+                detectClockJump(in: &group)
                 receive(input, in: &group)
             }
             group.cancelAll()
@@ -67,6 +71,14 @@ struct NodeLoop: Sendable {
         }
         for observer in observers {
             observer.finish()
+        }
+    }
+
+    private mutating func detectClockJump(in group: inout DiscardingTaskGroup) {
+        let change = clock.wallOffset - wallOffset
+        wallOffset += change
+        if change.isAbove(Schedule.clockTolerance) {
+            handle(.clockJumped(by: change), in: &group)
         }
     }
 

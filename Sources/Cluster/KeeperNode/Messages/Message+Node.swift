@@ -155,4 +155,13 @@ extension Message {
         severity: .info,
         summary: Localized(en: "the node is shutting down", zh: "节点正常停止")
     )
+
+    static let clockJumped = Message(
+        code: "clock-jumped",
+        severity: .warning,
+        summary: Localized(
+            en: "the time of day has jumped, so all tokens are being checked",
+            zh: "检测到时间跳变，正在校验所有 token"
+        )
+    )
 }

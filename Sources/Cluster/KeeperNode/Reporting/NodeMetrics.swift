@@ -76,7 +76,7 @@ package struct NodeMetrics: Sendable {
             earlyDeaths += 1
         case .storedLate:
             storedLate += 1
-        case .resigned, .follows, .foundDead, .storeFailed, .storeRecovered:
+        case .resigned, .follows, .foundDead, .storeFailed, .storeRecovered, .clockJumped:
             break
         }
     }

@@ -41,6 +41,8 @@ final class Reporter: Sendable {
             logger.log(.storeRecovered)
         case .storeReplaced:
             logger.log(.redisReplaced)
+        case .clockJumped(let amount):
+            logger.log(.clockJumped, metadata: ["seconds": "\(amount.wholeSeconds)"])
         case .foundDead(let id):
             logger.log(.foundDead, metadata: directory.logMetadata(for: id))
         case .restored(let id):

@@ -112,6 +112,15 @@ final class SimulatedNode {
         snapshot = Snapshot(node: core.state, credentials: [])
     }
 
+    /// Stops the process and its clock, as pausing a virtual machine does, and runs the world until it resumes.
+    func pause(for length: Double) {
+        frozenUntil = world.now + length
+        world.run(for: length)
+        startedAt += length
+        wakeUp = .never
+        deliver(.woke)
+    }
+
     private static func makeCore(
         _ name: NodeName,
         _ credentials: [CredentialSpec],
