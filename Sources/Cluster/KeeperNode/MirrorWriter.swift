@@ -11,6 +11,9 @@ import Threads
 ///
 /// A mirror is written when its token changes. All mirrors are checked after a takeover, after a Redis outage and every
 /// five seconds. This repairs keys that other programs have deleted or overwritten, and late writes by a former leader.
+///
+/// Each check also deletes the keys that hold the token of an app that no longer publishes there. Redis records which
+/// keys those are, so this works after a restart and on a new leader too.
 final class MirrorWriter: Sendable {
     private static let checkInterval = Duration.seconds(5)
     private static let retryInterval = Duration.seconds(2)
@@ -29,6 +32,7 @@ final class MirrorWriter: Sendable {
     ///
     /// They wait here for a retry, so that a key that Redis keeps rejecting does not block the others.
     private let failed = Mutex<Set<AppID>>([])
+    private let needsCleanup = Atomic(false)
     private let wakeUps = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     init(table: ReadTable, directory: CurrentDirectory, store: any Store, clock: NodeClock, logger: Logger) {
@@ -49,19 +53,22 @@ final class MirrorWriter: Sendable {
             pending.formUnion(mirrored)
             return !pending.isEmpty
         }
-        if hasWork, isLeader {
+        if hasWork || needsCleanup.load(ordering: .relaxed), isLeader {
             wakeUps.continuation.yield()
         }
     }
 
     func updateAll() {
+        needsCleanup.store(true, ordering: .relaxed)
         update(directory.mirroredApps)
     }
 
     /// Runs until the task is cancelled.
-    func run() async {
+    ///
+    /// - Parameter knowsAllApps: Whether this node has every app that the other nodes have.
+    func run(knowsAllApps: @escaping @Sendable () -> Bool) async {
         await withDiscardingTaskGroup { group in
-            group.addTask { await self.writePending() }
+            group.addTask { await self.writePending(knowsAllApps: knowsAllApps) }
             group.addTask { await self.checkPeriodically() }
             group.addTask { await self.retryPeriodically() }
         }
@@ -69,12 +76,16 @@ final class MirrorWriter: Sendable {
 
     private var isLeader: Bool { table.node.isLeader(at: clock.now) }
 
-    private func writePending() async {
+    private func writePending(knowsAllApps: () -> Bool) async {
         for await _ in wakeUps.stream {
             while isLeader, !Task.isCancelled {
                 let batch = removeBatch()
                 if batch.isEmpty { break }
                 await write(batch)
+            }
+            // Clean up last, so that a key that moves to an app with a token is never empty.
+            if isLeader, needsCleanup.exchange(false, ordering: .relaxed) {
+                await withdrawObsoleteKeys(includingUnknown: knowsAllApps())
             }
         }
     }
@@ -118,17 +129,39 @@ final class MirrorWriter: Sendable {
         }
     }
 
+    /// Deletes the keys that now belong to another app, and optionally those that belong to none.
+    ///
+    /// A key that we do not know may have just been added on other nodes, and programs may depend on it.
+    private func withdrawObsoleteKeys(includingUnknown: Bool) async {
+        var owners: [String: AppID] = [:]
+        for app in directory.value.configuration.apps {
+            for key in app.mirrors {
+                owners[key.name] = app.id
+            }
+        }
+        do {
+            try await store.withdrawMirrors(before: .now + Self.timeout) { [owners] key, writtenFor in
+                guard let owner = owners[key] else { return includingUnknown }
+                return owner != writtenFor
+            }
+        } catch {
+            if !owners.isEmpty {
+                logger.log(.mirrorWriteFailed(cause: error.message))
+            }
+        }
+    }
+
     /// What an app's keys should hold, or nil to leave them unchanged.
     private func mirror(of app: AppID) -> TokenMirror? {
         guard let keys = directory[app]?.mirrors else { return nil }
         if table.hasTokenForDifferentAccount(app) {
-            return TokenMirror(token: nil, timeLeft: .zero, keys: keys)
+            return TokenMirror(of: app, token: nil, timeLeft: .zero, keys: keys)
         }
         // If we have no token, the keys may still hold a good one from the server that we are replacing.
         guard case .token(let reading) = table.read(CredentialID(app)) else { return nil }
 
         // Keep the full TTL even if the token is in doubt. Otherwise, a program might find no token and fetch its own.
         let credential = reading.credential
-        return TokenMirror(token: credential.token, timeLeft: credential.expiresAt - clock.now, keys: keys)
+        return TokenMirror(of: app, token: credential.token, timeLeft: credential.expiresAt - clock.now, keys: keys)
     }
 }

@@ -131,7 +131,7 @@ package final class NodeService: Sendable {
             group.addTask { await self.registrar.run(apply: self.apply) }
             group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
-            group.addTask { await self.mirrors.run() }
+            group.addTask { await self.mirrors.run(knowsAllApps: self.knowsAllApps) }
             group.addTask { await self.watchAlarms() }
             group.addTask { await self.watchOutcomes() }
             group.addTask { await self.compareInventories() }
@@ -226,6 +226,10 @@ package final class NodeService: Sendable {
         await inbox.send(event, with: update.directory)
         table.setMayLackChanges(update.directory.mayBeIncomplete)
         inventories.configure(update.file)
+    }
+
+    private func knowsAllApps() -> Bool {
+        registrar.state.storeError == nil && table.node.peers.allSatisfy { $0.inventoryDigest == inventories.digest }
     }
 
     private func watchRegistry() async {

@@ -2,6 +2,8 @@ package import KeeperCore
 
 /// Where a node keeps the lease, the records and the history: `RedisStore` in a cluster, `FileStore` on a single node.
 package protocol Store: Sendable {
+    typealias MirrorFilter = @Sendable (_ key: String, _ writtenFor: AppID) -> Bool
+
     /// Yields when the lease or a record may have changed.
     ///
     /// The stream supports one reader, and unread hints are merged into one.
@@ -35,6 +37,12 @@ package protocol Store: Sendable {
     ///
     /// - Throws: The first error, after all other keys have been tried.
     func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError)
+
+    /// Deletes the obsolete mirror keys that any node has written, except those that another program has overwritten.
+    func withdrawMirrors(
+        before deadline: ContinuousClock.Instant,
+        where isObsolete: MirrorFilter
+    ) async throws(StoreError)
 
     /// Runs the store's background work until the task is cancelled, then closes the store.
     ///

@@ -2,6 +2,7 @@ package import KeeperCore
 
 /// An unencrypted copy of a token, for programs that read it directly from Redis.
 package struct TokenMirror: Hashable, Sendable {
+    package var app: AppID
     /// The token, or nil to delete the keys.
     package var token: Token?
     /// The token's remaining lifetime, which becomes the TTL of each key.
@@ -10,7 +11,8 @@ package struct TokenMirror: Hashable, Sendable {
     package var timeLeft: Duration
     package var keys: [MirrorKey]
 
-    package init(token: Token?, timeLeft: Duration, keys: [MirrorKey]) {
+    package init(of app: AppID, token: Token?, timeLeft: Duration, keys: [MirrorKey]) {
+        self.app = app
         self.token = token
         self.timeLeft = timeLeft
         self.keys = keys

@@ -94,7 +94,12 @@ extension StoreTests {
                 #expect(try await inspect(server.endpoint).warnings.isEmpty)
                 #expect(try await inspect(server.endpoint, hasMirrors: true).warnings.count == 1)
 
-                let mirror = TokenMirror(token: Token("t"), timeLeft: .seconds(9), keys: [MirrorKey("k", .token)])
+                let mirror = TokenMirror(
+                    of: AppID("wx1"),
+                    token: Token("t"),
+                    timeLeft: .seconds(9),
+                    keys: [MirrorKey("k", .token)]
+                )
                 try await store.mirror([mirror], before: .soon)
                 try await eventually("the first warning") { log.lines.joined().contains("volatile-ttl; set") }
 

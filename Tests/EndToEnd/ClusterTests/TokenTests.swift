@@ -197,4 +197,21 @@ import WeChatSimulator
         let keys = try await cluster.redis.run("KEYS", "*").split(separator: "\n")
         return keys.count { !$0.hasPrefix("wxkeeper:") }
     }
+
+    @Test(arguments: [(stable, "wxunknown"), ("[seed]", "[]")])
+    func aTokenIsDeletedFromAKeyThatItsAppNoLongerPublishes(old: String, new: String) async throws {
+        try await withCluster {
+            $0.nodes = 1
+            $0.apps = [LabApp(stable, settings: "publish: [seed]")]
+        } do: { cluster in
+            let countKeys = { try await cluster.redis.run("EXISTS", "WCH_access_token", "WCH_expires_in") }
+            try await eventually("the token is published") { try await countKeys() == "2" }
+
+            try await cluster.nodes[0].stop()
+            try cluster.nodes[0].configure(replacing: old, with: new)
+            try await cluster.nodes[0].start()
+
+            try await eventually("the keys are deleted") { try await countKeys() == "0" }
+        }
+    }
 }

@@ -119,6 +119,8 @@ package actor FileStore: Store {
     /// Does nothing, because mirrors need Redis.
     package func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) {}
 
+    package func withdrawMirrors(before deadline: ContinuousClock.Instant, where isObsolete: MirrorFilter) {}
+
     package func run() async {
         await Task.waitForCancellation()
         await close()

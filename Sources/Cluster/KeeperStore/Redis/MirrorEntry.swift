@@ -5,9 +5,13 @@ import RedisClient
 
 /// A mirror key, with the value and TTL that it should have in Redis.
 struct MirrorEntry {
+    let app: AppID
     let key: String
     let value: String
     let ttlMilliseconds: Int64
+
+    /// The key's field in the hash `mirrors`, which records what we wrote and for which app.
+    var receipt: String { "\(Crypto.sha1(value.utf8).hex) \(app)" }
 
     var setCommand: RedisCommand {
         ["SET", key, value, "PX", "\(ttlMilliseconds)"]
@@ -26,7 +30,7 @@ struct MirrorEntry {
                 case .quotedToken: JSON.quoted(token.secret)
                 case .end(let marginSeconds): "\(unixExpiry - marginSeconds)"
                 }
-            return MirrorEntry(key: key.name, value: value, ttlMilliseconds: ttl)
+            return MirrorEntry(app: mirror.app, key: key.name, value: value, ttlMilliseconds: ttl)
         }
     }
 }

@@ -144,6 +144,17 @@ package final class RedisStore: Store {
         }
     }
 
+    package func withdrawMirrors(
+        before deadline: ContinuousClock.Instant,
+        where isObsolete: MirrorFilter
+    ) async throws(StoreError) {
+        do {
+            try await runner.withdrawMirrors(before: deadline, where: isObsolete)
+        } catch {
+            throw StoreError(error)
+        }
+    }
+
     // MARK: Rotating the secret
 
     /// Returns the running nodes whose entries can be decrypted, without joining the cluster.

@@ -143,9 +143,42 @@ final class ScriptRunner: Sendable {
 
         // Send one command per key, so that a denied key does not block the others.
         let deletions = obsoleteKeys.map { ["UNLINK", $0.name] }
-        let writes = stale.map(\.setCommand)
+        let writes = stale.flatMap { [$0.setCommand, ["HSET", scripts.keys.mirrors, $0.key, $0.receipt]] }
         for reply in try await connection.pipeline(deletions + writes, before: deadline) {
             try reply.get()
+        }
+    }
+
+    func withdrawMirrors(
+        before deadline: ContinuousClock.Instant,
+        where isObsolete: Store.MirrorFilter
+    ) async throws(RedisError) {
+        var cursor = "0"
+        repeat {
+            let page = try await runInBackground(scripts.listMirrors(from: cursor), before: deadline).result
+            cursor = page[0].text
+            for mirror in page[1].elements {
+                let key = mirror[0].text
+                let app = AppID(mirror[1].text)
+                if isObsolete(key, app) {
+                    try await withdrawMirror(key, of: app, before: deadline)
+                }
+            }
+        } while cursor != "0" && .now < deadline
+    }
+
+    private func withdrawMirror(
+        _ key: String,
+        of app: AppID,
+        before deadline: ContinuousClock.Instant
+    ) async throws(RedisError) {
+        do {
+            try await runInBackground(scripts.withdrawMirror(key, of: app), before: deadline)
+        } catch {
+            // Give up on a key that we may no longer touch, or it would block the others for ever.
+            guard error.isDenial else { throw error }
+            let connection = try await backgroundLink.connection(before: deadline)
+            try await connection.send(["HDEL", scripts.keys.mirrors, key], before: deadline)
         }
     }
 

@@ -23,6 +23,7 @@ local MAX_NAME_BYTES = 256
 local MAX_MEMBER_BYTES = 8192
 local MAX_ENTRY_BYTES = 6000 -- HistoryList.maxEntryBytes, encrypted and in base64, with room to spare.
 local MAX_FIELD_BYTES = 32768
+local MAX_RECEIPT_BYTES = 1024
 local MAX_REGISTRY_RECORDS = 2000000
 local MAX_REGISTRY_RECORD_BYTES = 262144
 
@@ -291,10 +292,16 @@ function scripts.history(limit)
   return entries
 end
 
+-- Mirrors. `ownKey` is a hash with a receipt for each mirror key: the SHA-1 of the value that we wrote, and the app.
+
+local function hasReceipt(key, value, app)
+  return redis.call('HGET', ownKey, key) == redis.sha1hex(value) .. ' ' .. app
+end
+
 -- The expiry and the TTL are recomputed for each comparison, so they only need to match within a tolerance.
-local function isMirrored(key, expected, ttl)
+local function isMirrored(key, expected, ttl, app)
   local found = redis.pcall('GET', key) -- A key of another type gives an error, which is a table.
-  if type(found) ~= 'string' then return false end
+  if type(found) ~= 'string' or not hasReceipt(key, found, app) then return false end
   local expiry = integer(expected, 1, 2 ^ 40)
   local isSame = found == expected or (expiry ~= 0 and math.abs(integer(found, 1, 2 ^ 40) - expiry) <= 1)
   if not isSame then return false end
@@ -302,14 +309,37 @@ local function isMirrored(key, expected, ttl)
   return left >= 0 and math.abs(left - ttl) <= 2000
 end
 
--- Takes a value and a TTL for each mirror key. Returns one digit per key: 1 if it is up to date, otherwise 0.
+-- Takes a value, a TTL and an app for each mirror key. Returns one digit per key: 1 if it is up to date, otherwise 0.
 function scripts.compare(...)
+  checkType(ownKey, 'hash')
   local expected, marks = { ... }, {}
-  for index = 1, #KEYS - 3 do
-    local value, ttl = expected[2 * index - 1], tonumber(expected[2 * index])
-    marks[index] = isMirrored(KEYS[index + 3], value, ttl) and '1' or '0'
+  for index = 1, #KEYS - 4 do
+    local value, ttl, app = unpack(expected, 3 * index - 2, 3 * index)
+    marks[index] = isMirrored(KEYS[index + 4], value, tonumber(ttl), app) and '1' or '0'
   end
   return table.concat(marks)
+end
+
+-- Returns the next cursor, and { key, app } for a page of receipts.
+function scripts.listMirrors(cursor)
+  if not checkType(ownKey, 'hash') then return { '0', {} } end
+  local nextCursor, fields = unpack(redis.call('HSCAN', ownKey, cursor, 'COUNT', 200))
+  local mirrors = {}
+  for index = 1, #fields, 2 do
+    local key, receipt = fields[index], fields[index + 1]
+    local app = #key + #receipt <= MAX_RECEIPT_BYTES and receipt:match('^%x+ ([!-~]+)$')
+    if app then table.insert(mirrors, { key, app }) else redis.call('HDEL', ownKey, key) end
+  end
+  return { nextCursor, mirrors }
+end
+
+-- Deletes a receipt, and also its key unless another program has overwritten that.
+function scripts.withdrawMirror(app)
+  local key = KEYS[5]
+  local found = redis.pcall('GET', key)
+  if type(found) == 'string' and hasReceipt(key, found, app) then redis.call('UNLINK', key) end
+  redis.call('HDEL', ownKey, key)
+  return false
 end
 
 -- The list through which nodes share apps and clients (see RegistryLog) ----------------------------------------------

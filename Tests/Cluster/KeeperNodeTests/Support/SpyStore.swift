@@ -89,6 +89,8 @@ final class SpyStore: Store {
         }
     }
 
+    func withdrawMirrors(before _: ContinuousClock.Instant, where _: MirrorFilter) {}
+
     /// Does nothing, because `TestCluster` manages the shared store.
     func run() {}
 }

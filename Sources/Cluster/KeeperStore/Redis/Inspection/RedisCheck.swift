@@ -108,8 +108,14 @@ struct RedisCheck {
     }
 
     func runMirror() async throws(RedisError) {
-        let mirror = TokenMirror(token: Token("check"), timeLeft: .seconds(60), keys: [MirrorKey(mirrorKey, .token)])
+        let mirror = TokenMirror(
+            of: Self.recordID.app,
+            token: Token("check"),
+            timeLeft: .seconds(60),
+            keys: [MirrorKey(mirrorKey, .token)]
+        )
         try await runner.mirror([mirror], before: deadline)
+        try await runner.withdrawMirrors(before: deadline) { _, _ in true }
     }
 
     func isSubscriptionDenied() async -> Bool {
@@ -146,7 +152,8 @@ struct RedisCheck {
     ///
     /// If `UNLINK` is denied, this cleans up with `DEL` and still throws.
     func removeKeys() async throws(RedisError) {
-        let scratchKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry, mirrorKey]
+        var scratchKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry]
+        scratchKeys += [keys.mirrors, mirrorKey]
 
         // This also runs after a failure, so use the client's short timeout instead of waiting the full time again.
         let link = runner.master.mainLink

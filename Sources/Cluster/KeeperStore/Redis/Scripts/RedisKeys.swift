@@ -11,6 +11,7 @@ struct RedisKeys: Sendable {
     var nodes: String { prefix + "nodes" }
     var changes: String { prefix + "changes" }
     var registry: String { prefix + "registry" }
+    var mirrors: String { prefix + "mirrors" }
     var hintChannel: String { prefix + "hints" }
     var probe: String { RedisSession.probeKey(prefix: prefix) }
 

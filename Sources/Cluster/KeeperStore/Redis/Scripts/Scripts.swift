@@ -232,8 +232,16 @@ final class Scripts: Sendable {
     }
 
     func compare(_ entries: [MirrorEntry]) -> ScriptCall {
-        let valuesAndTTLs = entries.flatMap { [$0.value, number($0.ttlMilliseconds)] }
-        return script("compare", keys: entries.map(\.key), arguments: valuesAndTTLs)
+        let expected = entries.flatMap { [$0.value, number($0.ttlMilliseconds), $0.app.rawValue] }
+        return script("compare", keys: [keys.mirrors] + entries.map(\.key), arguments: expected)
+    }
+
+    func listMirrors(from cursor: String) -> ScriptCall {
+        script("listMirrors", keys: [keys.mirrors], arguments: [cursor])
+    }
+
+    func withdrawMirror(_ key: String, of app: AppID) -> ScriptCall {
+        script("withdrawMirror", keys: [keys.mirrors, key], arguments: [app.rawValue])
     }
 
     /// Returns the entries that `compare` did not report as up to date.
