@@ -201,7 +201,7 @@ let package = Package(
             name: "TokenAPI",
             dependencies: [
                 "Alarms", "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
-                "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore, .logging,
+                "Storage", "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore, .logging,
             ],
             path: "Sources/Cluster/TokenAPI",
             swiftSettings: settings
@@ -521,8 +521,9 @@ let package = Package(
         .testTarget(
             name: "CallbacksTests",
             dependencies: [
-                "Alarms", "Basics", "Callbacks", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperServer",
-                "KeeperStore", "RedisClient", "ServerFixtures", "Storage", "TestSupport", .nioCore, .nioPosix,
+                "Alarms", "Basics", "Callbacks", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
+                "KeeperServer", "KeeperStore", "RedisClient", "ServerFixtures", "Storage", "TestSupport", .nioCore,
+                .nioPosix,
             ],
             path: "Tests/Features/CallbacksTests",
             swiftSettings: settings

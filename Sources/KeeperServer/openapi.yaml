@@ -619,6 +619,34 @@ paths:
                   gap_ms: { type: integer, description: How long the cluster had no leader. }
                   took_ms: { type: integer }
         default: { $ref: "#/components/responses/Failure" }
+  /operate/remove-node:
+    post:
+      operationId: removeNode
+      summary: Remove a stopped or lost node from the members
+      tags: [operation]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [node]
+              additionalProperties: false
+              properties:
+                node: { type: string }
+                force: { type: boolean, description: Remove it even if it has the only copy of some events. }
+      responses:
+        "200":
+          description: The node is no longer a member, unless it starts again.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [node, unqueued_events]
+                properties:
+                  node: { type: string }
+                  unqueued_events: { type: integer }
+        default: { $ref: "#/components/responses/Failure" }
   /operate/alarm-test:
     post:
       operationId: testAlarm
@@ -1034,11 +1062,15 @@ components:
         app_count: { type: integer }
     Peer:
       type: object
-      required: [name, address, leader, last_seen_ms, wechat, apps_differ, clients_differ]
+      required: [name, address, state, leader, last_seen_ms, wechat, apps_differ, clients_differ]
       properties:
         name: { type: string }
         address: { type: string }
         leader: { type: boolean }
+        state: { type: string, enum: [up, stopped, lost] }
+        crashed: { type: boolean, description: Whether a lost node is known to have crashed. }
+        crashes: { type: integer, description: Its crashes in the last hour. }
+        unqueued_events: { type: integer, description: The events that exist only on an absent node's disk. }
         last_seen_ms: { type: integer }
         wechat: { type: string, enum: [healthy, unhealthy] }
         apps_differ: { type: boolean }
@@ -1223,7 +1255,7 @@ components:
       properties:
         at_ms: { type: integer, format: int64 }
         node: { type: string }
-        type: { type: string, enum: [takeover, step-down, rotation, repair, operator-request, change] }
+        type: { type: string, enum: [takeover, step-down, crash, membership, rotation, repair, operator-request, change] }
         outcome: { type: string, enum: [started, succeeded, failed] }
         summary: { type: string }
         reason: { type: string }

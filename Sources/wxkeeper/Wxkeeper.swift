@@ -17,6 +17,7 @@ struct Wxkeeper: AsyncParsableCommand {
             KeygenCommand.self,
             ClientCommand.self,
             AppCommand.self,
+            NodeCommand.self,
             StatusCommand.self,
             HistoryCommand.self,
             CallsCommand.self,

@@ -49,7 +49,9 @@ tests:
       - { series: 'wxkeeper_leases_lost_total{job="leases-lost",instance="a"}', values: '0x3 5x60' }
       - { series: 'wxkeeper_alarms{job="renewal-failing",kind="renewal-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="node-missing",kind="node-missing"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_member_up{job="node-missing",member="b"}', values: '1x3 0x60' }
+      - { series: 'wxkeeper_stale{job="node-missing"}', values: '0x64' }
+      - { series: 'wxkeeper_alarms{job="node-crashing",kind="node-crashing"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="reload-failed",kind="reload-failed"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="clients-differ",kind="clients-differ"}', values: '0x3 1x60' }
@@ -107,6 +109,7 @@ tests:
           - { labels: '{alertname="WxkeeperRenewalFailing",job="renewal-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperExternalRotation",job="external-rotation",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeMissing",job="node-missing",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperNodeCrashing",job="node-crashing",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeNotReady",job="node-not-ready",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperAppsDiffer",job="apps-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperReloadFailed",job="reload-failed",severity="critical"}', value: 1 }

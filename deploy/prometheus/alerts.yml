@@ -153,12 +153,22 @@ groups:
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperNodeMissing
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="node-missing"}) > 0
+        # One alert per member, so that the absences in a rolling restart do not add up.
+        expr: max by (namespace, job, member) (wxkeeper_member_up and ignoring (member) wxkeeper_stale == 0) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Missing nodes: {{ $value }}'
-          description: The console lists them. Start them, or check their connection to Redis.
+          summary: 'Node {{ $labels.member }} is stopped or lost'
+          description: Start it, or check its connection to Redis. If it is retired, run wxkeeper node remove.
+          runbook: docs/operating.md#alarms
+
+      - alert: WxkeeperNodeCrashing
+        # The leader reports this, and may be down during a scrape.
+        expr: max by (namespace, job) (max_over_time(wxkeeper_alarms{kind="node-crashing"}[2m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Nodes keep crashing
+          description: wxkeeper node list shows which. Read their logs, and check their memory limits.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperNodeNotReady

@@ -53,7 +53,7 @@ package struct Schedule: Equatable, Sendable {
         callWindow = .milliseconds(maxCallDuration.scaled(by: 1.01).milliseconds + 250)
     }
 
-    /// The period of the daily limits, and how long a missing node stays listed.
+    /// The period of the daily limits, and how long the store keeps a node's last heartbeat.
     package static let day = Duration.seconds(86_400)
 
     // MARK: The lease

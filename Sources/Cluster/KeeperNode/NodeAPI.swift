@@ -108,6 +108,30 @@ package protocol NodeAPI: Sendable {
     /// Records in the history that a client is about to force a refresh.
     func recordForcedRefresh(of app: AppID, by client: String)
 
+    // MARK: Members
+
+    /// Every node that has joined the cluster and has not been removed, sorted by name.
+    ///
+    /// While the store is unavailable, this is what the node last knew.
+    var members: [MemberStatus] { get }
+
+    /// The nodes that were removed and have not started since.
+    var removedMembers: Set<NodeName> { get }
+
+    /// Sets how many events exist only on each node's disk.
+    ///
+    /// A node that was in an earlier call but is left out has none. For any other, the cluster keeps its last count.
+    func recordUnqueuedEvents(_ counts: [NodeName: Int])
+
+    /// Removes an absent member for the whole cluster, and returns its last status.
+    ///
+    /// The history records `client` as the requester. `isForced` allows it even if the member has unqueued events.
+    func removeMember(
+        _ name: NodeName,
+        isForced: Bool,
+        for client: String
+    ) async throws(RemovalRejection) -> MemberStatus
+
     // MARK: Changing apps and clients
 
     /// The changes made at run time, and whether this node can accept another one.
@@ -121,10 +145,11 @@ package protocol NodeAPI: Sendable {
 }
 
 extension NodeAPI {
-    /// The members that are not running, sorted by name.
+    /// The members without a current heartbeat, sorted by name.
     ///
-    /// While the store is unavailable, this is what the node last knew.
+    /// This errs on the side of absence: it includes a node that `members` has not declared lost yet.
     package var absentMembers: [NodeName] {
-        state.members.filter(\.isMissing).map(\.member.name)
+        let present = state.peers.map(\.name) + [state.me.name]
+        return members.filter { $0.state != .up || !present.contains($0.name) }.map(\.name)
     }
 }

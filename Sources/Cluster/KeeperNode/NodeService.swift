@@ -43,6 +43,7 @@ package final class NodeService: Sendable {
     private let historyReader: HistoryReader
     private let mirrors: MirrorWriter
     private let inventories: InventoryMonitor
+    private let memberMonitor: MemberMonitor
     private let alarmMonitor: AlarmMonitor
     /// `run` moves the loop out of here.
     ///
@@ -50,7 +51,14 @@ package final class NodeService: Sendable {
     private let unstartedLoop: Mutex<NodeLoop?>
 
     /// Creates a node with the registrar's configuration, but does not start it.
-    package init(registrar: Registrar, store: any Store, keyring: Keyring, version: String, logger: Logger) {
+    package init(
+        registrar: Registrar,
+        store: any Store,
+        roster: RosterStore,
+        keyring: Keyring,
+        version: String,
+        logger: Logger
+    ) {
         let initial = registrar.state
         let configuration = initial.directory.configuration
         self.keyring = keyring
@@ -82,6 +90,15 @@ package final class NodeService: Sendable {
         )
         mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
         inventories = InventoryMonitor(initial.registry.file, peers: peers, table: table)
+        memberMonitor = MemberMonitor(
+            store: roster,
+            table: table,
+            peers: peers,
+            reporter: reporter,
+            board: alarms.board,
+            processDetails: processDetails,
+            clock: clock
+        )
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
@@ -132,6 +149,7 @@ package final class NodeService: Sendable {
             group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
             group.addTask { await self.mirrors.run(knowsAllApps: self.knowsAllApps) }
+            group.addTask { await self.memberMonitor.run() }
             group.addTask { await self.watchAlarms() }
             group.addTask { await self.watchOutcomes() }
             group.addTask { await self.compareInventories() }
@@ -154,6 +172,7 @@ package final class NodeService: Sendable {
         // Until that read, the other nodes did not know about this one, so they did not notify it of changes.
         if state != nil {
             await registrar.synchronize()
+            await memberMonitor.synchronize()
         }
     }
 
@@ -162,7 +181,10 @@ package final class NodeService: Sendable {
     /// The node keeps serving reads.
     package func leave() async {
         await withTimeout(schedule.callWindow + Self.leaveMargin) {
-            await self.inbox.send(.leave, until: \.hasLeft)
+            await self.inbox.send(.leave)
+            // Record the stop before waiting, or a second signal would make it look like a crash.
+            await self.memberMonitor.synchronize()
+            return await self.inbox.send(.woke, until: \.hasLeft)
         }
     }
 
@@ -268,6 +290,8 @@ extension NodeService: NodeAPI {
     package var inventoryDigest: Fingerprint { inventories.digest }
     package var measurements: NodeMetrics { reporter.measurements.withLock { $0 } }
 
+    package var members: [MemberStatus] { memberMonitor.members }
+    package var removedMembers: Set<NodeName> { memberMonitor.removed }
     package var registryState: Registrar.State { registrar.state }
 
     package var me: Member {
@@ -322,6 +346,18 @@ extension NodeService: NodeAPI {
 
     package func ping(_ peer: Member) async throws(Message) {
         try await peers.ping(peer)
+    }
+
+    package func recordUnqueuedEvents(_ counts: [NodeName: Int]) {
+        memberMonitor.recordUnqueuedEvents(counts)
+    }
+
+    package func removeMember(
+        _ name: NodeName,
+        isForced: Bool,
+        for client: String
+    ) async throws(RemovalRejection) -> MemberStatus {
+        try await memberMonitor.remove(name, isForced: isForced, for: client)
     }
 
     package func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {

@@ -6,6 +6,7 @@ import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
 import KeeperNode
+import Storage
 
 /// Handles operator actions and records each requester in the history.
 struct OperateController: Sendable {
@@ -26,10 +27,17 @@ struct OperateController: Sendable {
         let tookMs: Int64
     }
 
+    private struct Removed: Encodable {
+        let node: NodeName
+        let unqueuedEvents: Int
+    }
+
     private struct TestSent: Encodable {
         let node: NodeName
         let response: String
     }
+
+    private static let maxNameBytes = 256
 
     let node: any NodeAPI
     let tokens: Tokens
@@ -99,6 +107,28 @@ struct OperateController: Sendable {
             }
         }
         return Response(json: ["node": state.me.name])
+    }
+
+    /// `POST /operate/remove-node`: removes a member that is not running.
+    func removeNode(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
+        let client = try context.requireClient()
+        let body = try await request.collectJSON(members: ["node", "force"])
+        let name = NodeName(try body.require("node", maxBytes: Self.maxNameBytes))
+        let isForced = try body.flag("force")
+        let slot = try context.keepConnectionOpen(in: slots)
+        defer { extendLifetime(slot) }
+
+        do {
+            let removed = try await node.removeMember(name, isForced: isForced, for: client.id)
+            return Response(json: Removed(node: name, unqueuedEvents: removed.unqueuedEvents))
+        } catch {
+            switch error {
+            case .unknown: throw APIError(.notFound, .unknownMember(name, members: node.members.map(\.name)))
+            case .running: throw APIError(.conflict, .memberRunning(name))
+            case .holdsEvents(let count): throw APIError(.conflict, .memberHoldsEvents(name, count: count))
+            case .storeFailed(let cause): throw APIError(.serviceUnavailable, .removalUnconfirmed(cause: cause.message))
+            }
+        }
     }
 
     /// `POST /operate/alarm-test`: posts a message to this node's webhook, and returns the webhook's response.

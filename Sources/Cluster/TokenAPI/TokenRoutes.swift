@@ -63,6 +63,7 @@ package enum TokenRoutes {
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
             Route(.post, "/operate/ping-nodes", for: .client(.operate), use: operate.pingNodes),
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
+            Route(.post, "/operate/remove-node", for: .client(.operate), use: operate.removeNode),
             Route(.post, "/operate/alarm-test", for: .client(.operate), use: operate.testAlarm),
 
             Route(.post, PeerResponder.path, for: .peer, use: peers.handle),

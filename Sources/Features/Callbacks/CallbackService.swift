@@ -53,7 +53,7 @@ package struct CallbackService: Service {
     /// On graceful shutdown, it waits for in-flight deliveries to finish.
     package func run() async throws {
         await withDiscardingTaskGroup { group in
-            group.addTask { await broker.run(role: { role }, alarms: node.alarmBoard) }
+            group.addTask { await broker.run(role: { role }, on: node) }
             try? await gracefulShutdown()
             await broker.finish(within: Self.gracePeriod)
             group.cancelAll()

@@ -4,6 +4,7 @@ package import FoundationEssentials
 import HTTPServer
 package import KeeperConfiguration
 package import KeeperCore
+package import KeeperNode
 import Localization
 package import Logging
 package import Storage
@@ -125,7 +126,7 @@ package final class EventBroker: Sendable {
     /// Delivers events and monitors the backlog until the task is cancelled, and then closes the stores.
     ///
     /// A node that has never had a subscriber touches neither Redis nor the disk.
-    package func run(role: @escaping @Sendable () -> Role, alarms board: AlarmBoard) async {
+    package func run(role: @escaping @Sendable () -> Role, on host: any NodeAPI) async {
         let isOnDuty: @Sendable () -> Bool = { self.isOnDuty(as: role()) }
         await withDiscardingTaskGroup { group in
             group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, isOnDuty: isOnDuty) }
@@ -140,10 +141,12 @@ package final class EventBroker: Sendable {
             }
             group.addTask { await self.everySecond(self.store.renewClaims) }
             group.addTask { await self.everySecond(self.reconcile) }
-            group.addTask { await self.everySecond(self.monitor.refresh) }
+            group.addTask { await self.everySecond { await self.refreshBacklog(on: host) } }
             group.addTask {
                 while await Task.pause(for: Self.roundPeriod) {
-                    board.set(self.alarms(isStoreWorking: role().isStoreWorking), from: "callbacks")
+                    var alarms = self.alarms(isStoreWorking: role().isStoreWorking)
+                    alarms.shared += InboxOverview.strandedEventAlarms(on: host.members)
+                    host.alarmBoard.set(alarms, from: "callbacks")
                 }
             }
             for await job in jobs.stream {
@@ -404,6 +407,15 @@ package final class EventBroker: Sendable {
                 await work()
             }
         } while await Task.pause(for: Self.roundPeriod)
+    }
+
+    private func refreshBacklog(on host: any NodeAPI) async {
+        await monitor.deleteReports(of: host.removedMembers)
+        await monitor.refresh()
+        let overview = overview
+        if overview.redisError == nil {
+            host.recordUnqueuedEvents(overview.unqueuedCountsByPeer)
+        }
     }
 
     private func reconcile() async {

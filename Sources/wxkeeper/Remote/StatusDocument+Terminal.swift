@@ -17,13 +17,18 @@ extension StatusDocument {
         return paragraphs.joined(separator: "\n\n")
     }
 
+    /// If this is true, the list of nodes may be stale.
+    ///
+    /// Another node may have become leader or gone down.
+    var isRedisUnavailable: Bool { stale || redis == .unreachable || redis == .rejecting }
+
     private var nodesText: String {
         var table = TextTable(columns: RemotePhrase.nodeColumns)
         for peer in nodes {
             add(peer, as: role(of: peer), to: &table)
         }
         for peer in nodesMissing {
-            add(peer, as: RemotePhrase.nodeMissing, to: &table)
+            add(peer, as: NodePhrase.state(of: peer), to: &table)
         }
         return table.text
     }
@@ -47,9 +52,6 @@ extension StatusDocument {
 
     private func role(of peer: Peer) -> Localized {
         if peer.leader { return RemotePhrase.leader }
-
-        // While Redis is unavailable, the list may be stale. Another node may have become leader or gone down.
-        let isRedisUnavailable = stale || redis == .unreachable || redis == .rejecting
         return isRedisUnavailable ? RemotePhrase.roleUnknown : RemotePhrase.follower
     }
 

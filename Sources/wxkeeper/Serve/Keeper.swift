@@ -57,6 +57,7 @@ struct Keeper {
         node = NodeService(
             registrar: registrar,
             store: stores.tokens,
+            roster: stores.roster,
             keyring: keyring,
             version: version,
             logger: logger

@@ -33,6 +33,6 @@ struct ReleaseCommand: AsyncParsableCommand {
             keyring: Keyring(cluster.secret),
             logger: .silent
         )
-        _ = try await store.perform(.release(membership.node), before: .now + Self.timeout)
+        try await store.releaseAfterExit(of: membership.node, before: .now + Self.timeout)
     }
 }

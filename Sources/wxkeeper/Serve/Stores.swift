@@ -11,6 +11,7 @@ import Storage
 /// A cluster keeps most of its data in Redis. A single node keeps everything in `node.state`.
 struct Stores {
     let tokens: any Store
+    let roster: RosterStore
     let traffic: any TrafficStore
     let registryCopy: RegistryFile
     /// Nil on a single node.
@@ -50,6 +51,7 @@ struct Stores {
         )
         tokens = store
         redis = store
+        roster = RosterStore(folder: node.state, cluster: cluster.name, in: store, keyring: keyring)
         traffic = RedisTrafficStore(in: store.session)
         formerSecret = FileStore.secret(in: node.state)
         eventKeyring = Keyring(cluster.secret, secondary: [cluster.secondarySecret, formerSecret].compactMap(\.self))
@@ -68,6 +70,7 @@ struct Stores {
         eventKeyring = keyring
         formerSecret = nil
 
+        roster = RosterStore(folder: directory, singleNode: node.id, keyring: keyring)
         registryLog = nil
         registryCopy = RegistryFile(in: directory, of: nil)
     }

@@ -10,7 +10,7 @@ struct ClockJumpTests {
         let cluster = SimulatedCluster([.classic, .stable, .wecom], schedules: schedules)
         let ids: [CredentialID] = [.classic, .stable, .wecom]
         for id in ids {
-            cluster.world.revoke(id)
+            cluster.world.weChat.revoke(id)
         }
         cluster.world.redis.clockOffset += 10_000
 

@@ -14,7 +14,7 @@ struct LeaseTests {
         cluster.run(for: 10)
         #expect(cluster.calls.isEmpty)
         #expect(cluster.probes == 1)
-        #expect(cluster.alarms == [.nodeMissing])
+        #expect(cluster.alarms == [])
     }
 
     @Test func `a leader that shuts down hands over immediately and finishes its call`() {

@@ -63,12 +63,7 @@ import WeChatSimulator
             let leader = try await cluster.start("a")
             try await leader.waitForCredential()
             let differing = try await cluster.start("b", apps: [makeApp(blog)])
-            let stopped = try await cluster.start("c")
-            try await stopped.waitForCredential()
 
-            await stopped.stop()
-
-            try await eventually("the missing node is logged") { leader.logCount("code=node-missing") > 0 }
             try await eventually("the difference is logged") { differing.logCount("code=nodes-differ") > 0 }
             #expect(differing.logCount("code=nodes-differ") == 1)
         }

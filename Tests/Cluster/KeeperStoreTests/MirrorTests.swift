@@ -73,7 +73,7 @@ extension StoreTests {
 
                 try await store.withdrawMirrors(before: .soon) { key, _ in key != "current" }
 
-                let values = try await server.send(line: "MGET obsolete overwritten current").elements.map(\.text)
+                let values = try await server.send("MGET", "obsolete", "overwritten", "current").elements.map(\.text)
                 #expect(values == ["", "theirs", "t"])
             }
         }

@@ -196,6 +196,8 @@ import WeChatSimulator
 
             try await fixture.cluster.redis.run("FLUSHDB")
             try await eventually(front, shows: #""spooled":7"#, at: "/inbox")
+            try await eventually(front, shows: #""unqueued_events":7"#)
+            #expect(try await front.post("/operate/remove-node", ["node": node.name]).text.contains("events (7)"))
 
             try await ProcessResult(running: "rm", ["-r", "\(fixture.cluster.sandbox.path)/state-b"]).checked()
             try await node.start()

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import Testing
 
 @testable import Alarms
@@ -66,13 +67,13 @@ import Testing
         seconds: Int,
         count: Int,
         isAlarm: Bool
-    ) throws {
-        let other = NodeReport(node: NodeName("b"), queues: [crm: QueueReport(heldCount: 9, unqueuedCount: count)])
-        let peer = PeerReport(outbox: "b", age: .seconds(seconds), content: other)
-        let overview = InboxOverview(own: NodeReport(node: node), peers: [peer], redis: SharedQueue.Snapshot())
+    ) {
+        var other = MemberStatus(Member(name: NodeName("b"), incarnation: 2, address: ""), state: .stopped)
+        other.absence = .seconds(seconds)
+        other.unqueuedEvents = count
 
-        let alarms = overview.eventAlarms(in: try Directory(subscribers: ""), at: now)
-        #expect(alarms == (isAlarm ? [.eventsStranded(other.node, count: count)] : []))
+        let alarms = InboxOverview.strandedEventAlarms(on: [other])
+        #expect(alarms == (isAlarm ? [.eventsStranded(other.name, count: count)] : []))
     }
 
     @Test func `an outbox raises an alarm when it is half full`() {

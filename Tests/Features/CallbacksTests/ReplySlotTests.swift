@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import Callbacks
+@testable import ServerFixtures
 
 @Suite struct ReplySlotTests {
     private let outcomes = OutcomeLedger()
@@ -32,7 +33,7 @@ import Testing
                 logger: LogRecorder().logger
             )
             let role = EventBroker.Role(leader: nil, isDraining: true, isStoreWorking: true)
-            async let _: Void = broker.run(role: { role }, alarms: AlarmBoard())
+            async let _: Void = broker.run(role: { role }, on: FakeNode(directory.configuration))
 
             for number in 1...3 {
                 let message = Array("<xml>\(number)</xml>".utf8)

@@ -64,13 +64,16 @@ import Testing
         #expect(sent == ["60 raised renewal-failing", "100 raised credentials-rejected"])
     }
 
-    @Test func `each missing node raises a separate alarm`() {
-        let first = ClusterAlarm.nodeMissing(NodeName("b"), silence: .seconds(10))
-        let another = ClusterAlarm.nodeMissing(NodeName("c"), silence: .seconds(10))
+    @Test func `each absent node is reported after five minutes, so a rolling restart is not`() {
+        func alarms(stopped: [String]) -> [Alarm] {
+            stopped.map { MemberStatus(Member(name: NodeName($0), incarnation: 1, address: ""), state: .stopped) }
+                .alarms
+        }
 
-        let sent = messages { second in second < 100 ? [first] : [first, another] }
+        let sent = messages(posted: { second in alarms(stopped: second < 100 ? ["b"] : ["b", "c"]) })
 
-        #expect(sent == ["60 raised node-missing", "160 raised node-missing"])
+        #expect(sent == ["300 raised node-missing", "400 raised node-missing"])
+        #expect(messages(posted: { second in alarms(stopped: ["node\(second / 200)"]) }) == [])
     }
 
     @Test func `a Redis rejection is raised again for a new reason, but not for a new command`() {

@@ -198,6 +198,15 @@ final class FakeNode: NodeAPI {
         return outcome
     }
 
+    var members: [MemberStatus] { state.members.map { MemberStatus($0.member, state: $0.isMissing ? .lost : .up) } }
+    var removedMembers: Set<NodeName> { [] }
+
+    func recordUnqueuedEvents(_ counts: [NodeName: Int]) {}
+
+    func removeMember(_ name: NodeName, isForced: Bool, for client: String) throws(RemovalRejection) -> MemberStatus {
+        throw .unknown
+    }
+
     let alarmBoard = AlarmBoard()
     let outcomes = OutcomeLedger()
     var diagnosis: Diagnosis { Diagnosis(snapshot, at: now) }

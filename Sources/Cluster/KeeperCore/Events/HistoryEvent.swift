@@ -8,6 +8,12 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
     case resigned(Notice.Resignation)
     case lostLease
 
+    /// A process ended without shutting down.
+    case nodeCrashed(NodeName)
+    /// A node has stopped sending heartbeats, for an unknown reason.
+    case nodeLost(NodeName)
+    case nodeRemoved(NodeName, by: String)
+
     case fetched(CredentialID, FetchCause, lifetime: Duration)
     case fetchFailed(CredentialID, FetchCause, FetchFailure, retryAfter: Duration)
     /// A token died although no node in this cluster replaced it.

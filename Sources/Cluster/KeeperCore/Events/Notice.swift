@@ -30,7 +30,7 @@ package enum Notice: Hashable, Sendable {
     ///
     /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
     package enum TermEnd: String, Codable, Sendable, CaseIterable {
-        case expired, released, unknown
+        case expired, released, crashed, unknown
     }
 
     /// Why a leader gives up the lease.

@@ -74,7 +74,8 @@ struct Lease {
             termStart = context.now
             // Do not report a takeover if we only recreated our own lease after its key disappeared.
             if !isLeader(at: context.now) {
-                context.note(.tookLease(reply.heartbeat.epoch, from: holder?.name, endOfPreviousTerm(at: sentAt)))
+                let previousEnd = endOfPreviousTerm(in: reply, at: sentAt)
+                context.note(.tookLease(reply.heartbeat.epoch, from: holder?.name, previousEnd))
             }
         }
 
@@ -155,8 +156,10 @@ struct Lease {
 
     private var hasSeenTerm: Bool { epoch != 0 }
 
-    private func endOfPreviousTerm(at takeover: Instant) -> Notice.TermEnd {
+    private func endOfPreviousTerm(in reply: StoreReply, at takeover: Instant) -> Notice.TermEnd {
         guard hasSeenTerm else { return .unknown }
+        let previous = reply.members.first { $0.member.incarnation == holder?.incarnation }
+        if previous?.hasCrashed == true { return .crashed }
         return takeover >= acquirableAt ? .expired : .released
     }
 

@@ -59,12 +59,15 @@ package struct SeenMember: Hashable, Sendable {
     package var member: Member
     /// The time since its last tick.
     package var silence: Duration
+    /// Whether `wxkeeper release` found that the process had ended without shutting down.
+    package var hasCrashed: Bool
 
-    package init(_ member: Member, silence: Duration) {
+    package init(_ member: Member, silence: Duration, hasCrashed: Bool = false) {
         self.member = member
         self.silence = silence
+        self.hasCrashed = hasCrashed
     }
 
     /// Whether the node has stopped ticking without shutting down.
-    package var isMissing: Bool { silence > Schedule.missingAfter }
+    package var isMissing: Bool { hasCrashed || silence > Schedule.missingAfter }
 }

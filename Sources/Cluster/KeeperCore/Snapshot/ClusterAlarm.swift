@@ -17,7 +17,6 @@ package enum ClusterAlarm: Hashable, Sendable {
     case differs(Difference.Kind, node: NodeName, peers: [NodeName])
     /// Summarizes the differences that are not reported individually. The kind is `appsDiffer` or `clientsDiffer`.
     case moreDifferences(Kind, count: Int)
-    case nodeMissing(NodeName, silence: Duration)
 
     // About one token or ticket.
 
@@ -50,7 +49,6 @@ package enum ClusterAlarm: Hashable, Sendable {
         case stopped = "credentials-rejected"
         case addressRejected = "address-rejected"
         case externalRotation = "external-rotation"
-        case nodeMissing = "node-missing"
         case failing = "renewal-failing"
     }
 
@@ -65,7 +63,6 @@ package enum ClusterAlarm: Hashable, Sendable {
         case .duplicateNodeName: .duplicateNodeName
         case .differs(let difference, _, _): difference.alarmKind
         case .moreDifferences(let kind, _): kind
-        case .nodeMissing: .nodeMissing
         case .noToken: .noToken
         case .classicExpiring: .classicExpiring
         case .stopped: .stopped

@@ -8,7 +8,7 @@ package struct NodeState: Sendable {
     }
 
     package var me: Member
-    /// All nodes sorted by name, including this one and those that are missing.
+    /// The nodes with a heartbeat in the store, even an old one, sorted by name and including this one.
     package var members: [SeenMember] = []
     /// How the other nodes' configurations differ from this node's.
     package var comparison = Comparison()
@@ -36,7 +36,8 @@ package struct NodeState: Sendable {
     package var confirmedAt: Instant?
     /// Whether the store has been unavailable for `Schedule.outageAfter`.
     package var isStoreUnavailable = false
-    var isStoreReachable = false
+    /// Whether the last tick succeeded.
+    package var isStoreReachable = false
     var storeRejection: StoreRejection?
     var tickError: StoreError?
     /// When the `foreignData` alarm clears.

@@ -179,7 +179,7 @@ package struct Snapshot: Sendable {
 
     /// The alarms that this node should raise.
     ///
-    /// See `NodeState.reportsOnApps` for which node reports on apps and missing nodes. If one alarm suppresses another
+    /// See `NodeState.reportsOnApps` for which node reports on apps. If one alarm suppresses another
     /// here, it must also list it in `Alarm.hiddenSubjects`.
     package func alarms(at now: Instant) -> [ClusterAlarm] {
         guard !node.isDraining else { return [] }
@@ -203,12 +203,8 @@ package struct Snapshot: Sendable {
         return alarms + differencesFromLeader
     }
 
-    /// The alarms about apps and missing nodes, whether or not this node leads.
+    /// The alarms about apps, whether or not this node leads.
     package func clusterAlarms(at now: Instant) -> [ClusterAlarm] {
-        let nodeAlarms = node.members.filter(\.isMissing).map {
-            ClusterAlarm.nodeMissing($0.member.name, silence: $0.silence)
-        }
-
         var alarmsByID: [CredentialID: [ClusterAlarm]] = [:]
         for (id, state) in credentials {
             // A ticket cannot be fetched without its app's token, and one alarm is enough for both.
@@ -219,7 +215,7 @@ package struct Snapshot: Sendable {
                 alarmsByID[id] = alarms
             }
         }
-        return nodeAlarms + alarmsByID.sorted { $0.key < $1.key }.flatMap(\.value)
+        return alarmsByID.sorted { $0.key < $1.key }.flatMap(\.value)
     }
 
     private func storeOrLeaseAlarm(at now: Instant) -> ClusterAlarm? {

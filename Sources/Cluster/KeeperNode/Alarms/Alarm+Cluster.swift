@@ -27,9 +27,6 @@ extension Alarm {
         case .differs(let difference, _, _):
             subject.name = difference.item?.name
             isLogged = true
-        case .nodeMissing(let node, _):
-            subject.name = node.rawValue
-            isLogged = true
         case .noToken(let id, _):
             // If a stopped app has no token either, the first message must say so.
             isUrgent = isAppStopped

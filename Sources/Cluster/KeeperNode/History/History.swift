@@ -1,6 +1,6 @@
 /// The cluster's event history, newest first.
 package struct History: Sendable {
-    /// Leadership changes.
+    /// Leadership changes, and nodes that crashed, were lost or were removed.
     package var terms: [HistoryEntry]
     /// Token and ticket events.
     package var rotations: [HistoryEntry]

@@ -10,6 +10,9 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package enum Kind: String, Codable, Sendable {
         case takeover
         case stepDown = "step-down"
+        case crash
+        /// A node was lost or removed.
+        case membership
         case rotation
         case repair
         /// A forced refresh, or a request to step down.
@@ -67,6 +70,8 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case .resigned, .lostLease: .stepDown
         case .fetched, .fetchFailed, .storedLate: .rotation
         case .diedEarly: .repair
+        case .nodeCrashed: .crash
+        case .nodeLost, .nodeRemoved: .membership
         case .forcedRefresh, .requestedStepDown: .operatorRequest
         case .changed, .mayHaveChanged: .change
         }
@@ -75,8 +80,8 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package var outcome: Outcome {
         switch event {
         case .diedEarly, .forcedRefresh, .requestedStepDown, .mayHaveChanged: .started
-        case .tookLease, .resigned, .lostLease, .fetched, .changed: .succeeded
-        case .fetchFailed, .storedLate: .failed
+        case .tookLease, .resigned, .lostLease, .fetched, .changed, .nodeRemoved: .succeeded
+        case .fetchFailed, .storedLate, .nodeCrashed, .nodeLost: .failed
         }
     }
 }

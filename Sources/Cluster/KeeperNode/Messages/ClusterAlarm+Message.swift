@@ -70,19 +70,6 @@ extension ClusterAlarm {
                     zh: "请以一个节点为准，把 apps 和 clients 复制到其他节点，然后重新加载（`systemctl reload wxkeeper`）"
                 )
             )
-        case .nodeMissing(let node, let silence):
-            Message(
-                code: "node-missing",
-                severity: .warning,
-                summary: Localized(
-                    en: "node \(node) has been missing for \(silence)",
-                    zh: "节点 \(node) 已失联 \(silence)"
-                ),
-                advice: Localized(
-                    en: "start wxkeeper on that node. If it is already running, check its network and cluster.redis",
-                    zh: "如果进程已退出，请重新启动；如果仍在运行，请检查该节点的网络和 cluster.redis 配置"
-                )
-            )
         case .noToken(let app, let failure):
             .noToken(app, cause: failure?.message)
         case .classicExpiring(_, let timeLeft):

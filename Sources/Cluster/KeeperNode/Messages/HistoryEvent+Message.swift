@@ -30,6 +30,24 @@ extension HistoryEvent {
                 severity: .warning,
                 summary: Localized(en: "lost the lease", zh: "租约已失效，不再是 leader")
             )
+        case .nodeCrashed(let node):
+            Message(
+                code: "node-crashed",
+                severity: .warning,
+                summary: Localized(en: "node \(node) crashed", zh: "节点 \(node) 崩溃")
+            )
+        case .nodeLost(let node):
+            Message(
+                code: "node-lost",
+                severity: .warning,
+                summary: Localized(en: "node \(node) stopped sending heartbeats", zh: "节点 \(node) 失联")
+            )
+        case .nodeRemoved(let node, let client):
+            Message(
+                code: "node-removed",
+                severity: .info,
+                summary: Localized(en: "node \(node) was removed by \(client)", zh: "节点 \(node) 已被 \(client) 移除")
+            )
         case .fetched(let app, _, let lifetime):
             Message(
                 code: "fetched",
@@ -99,11 +117,20 @@ extension HistoryEvent {
                 en: "the previous leader\(optional: previous, prefix: " (", suffix: ")") released the lease",
                 zh: "原 leader\(optional: previous, prefix: " ") 主动让出"
             )
+        case .tookLease(let previous, .crashed):
+            Localized(
+                en: "the previous leader\(optional: previous, prefix: " (", suffix: ")") crashed",
+                zh: "原 leader\(optional: previous, prefix: " ") 崩溃"
+            )
+        case .nodeCrashed:
+            Localized(en: "its process ended without shutting down", zh: "进程没有正常退出")
+        case .nodeLost:
+            Localized(en: "it has crashed, hangs or cannot reach Redis", zh: "可能已崩溃、卡死或连不上 Redis")
         case .resigned(let resignation):
             resignation.reason
         case .fetched(_, let cause, _), .fetchFailed(_, let cause, _, _):
             cause.reason
-        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate:
+        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate, .nodeRemoved:
             nil
         case .forcedRefresh, .requestedStepDown, .changed, .mayHaveChanged:
             nil

@@ -23,6 +23,7 @@ local MAX_NAME_BYTES = 256
 local MAX_MEMBER_BYTES = 8192
 local MAX_ENTRY_BYTES = 6000 -- HistoryList.maxEntryBytes, encrypted and in base64, with room to spare.
 local MAX_FIELD_BYTES = 32768
+local MAX_ROSTER_BYTES = 524288
 local MAX_RECEIPT_BYTES = 1024
 local MAX_REGISTRY_RECORDS = 2000000
 local MAX_REGISTRY_RECORD_BYTES = 262144
@@ -110,16 +111,18 @@ local function renewOrTakeLease(me, takesReleased, expiredEpoch, expiredBeat, hi
   return me
 end
 
--- Returns { name, silence, encrypted member } for each node, and deletes the nodes not seen for a day.
+-- Returns { name, silence, encrypted member, has crashed } for each node, and deletes the nodes not seen for a day.
 local function readNodes()
   if checkType(nodesKey, 'hash') and redis.call('HLEN', nodesKey) > MAX_NODES then redis.call('UNLINK', nodesKey) end
   local nodes, fields = {}, redis.call('HGETALL', nodesKey)
   for index = 1, #fields, 2 do
     local name, entry = fields[index], fields[index + 1]
-    local seenAt, member
-    if #name <= MAX_NAME_BYTES and #entry <= MAX_MEMBER_BYTES then seenAt, member = entry:match('^(%d+) (.+)$') end
+    local seenAt, crashMark, member
+    if #name <= MAX_NAME_BYTES and #entry <= MAX_MEMBER_BYTES then
+      seenAt, crashMark, member = entry:match('^(%d+)(!?) (.+)$')
+    end
     seenAt = integer(seenAt or '', 0, now + DAY)
-    if seenAt ~= 0 then table.insert(nodes, { name, math.max(now - seenAt, 0), member }) end
+    if seenAt ~= 0 then table.insert(nodes, { name, math.max(now - seenAt, 0), member, crashMark == '!' }) end
     if seenAt < now - DAY then redis.call('HDEL', nodesKey, name) end
   end
   return nodes
@@ -386,6 +389,35 @@ function scripts.appendToRegistry(seenLength, seenMark, isReplacing, ...)
   redis.call('RPUSH', ownKey, ...)
   if isReplacing == '1' then redis.call('LTRIM', ownKey, length, -1) end
   return 1
+end
+
+-- Members (see RosterStore) ------------------------------------------------------------------------------------------
+
+local function readRoster()
+  local roster = checkType(ownKey, 'string') and redis.call('GET', ownKey) or ''
+  return #roster <= MAX_ROSTER_BYTES and roster or ''
+end
+
+function scripts.readRoster()
+  local roster = readRoster()
+  return { roster, mark(roster) }
+end
+
+function scripts.replaceRoster(seenMark, roster)
+  if mark(readRoster()) ~= seenMark then return 0 end
+  redis.call('SET', ownKey, roster)
+  return 1
+end
+
+-- A node that shuts down deletes its entry, so an entry that outlives its process means a crash.
+function scripts.markCrashed(node)
+  local entry = checkType(nodesKey, 'hash') and redis.call('HGET', nodesKey, node)
+  if entry then redis.call('HSET', nodesKey, node, (entry:gsub('^(%d+) ', '%1! '))) end
+  return false
+end
+
+function scripts.deleteHeartbeat(node)
+  return redis.call('HDEL', nodesKey, node)
 end
 
 -- The server ---------------------------------------------------------------------------------------------------------

@@ -1,10 +1,7 @@
 import Basics
-import Dispatch
 import FoundationEssentials
 package import KeeperCore
 package import Storage
-import Synchronization
-import Threads
 
 /// A node's local copy of the registry's entries: JSON lines, encrypted as a whole and replaced atomically.
 ///
@@ -36,7 +33,6 @@ package final class RegistryFile: Sendable {
     /// It is not encrypted, so that it never stops a node whose secret or cluster has changed.
     private static let emptyPrefix = "empty: "
     private static let newline = UInt8(ascii: "\n")
-    private static let writeTimeout = Duration.seconds(2)
 
     private let folder: String
     /// Empty for a single node.
@@ -45,9 +41,7 @@ package final class RegistryFile: Sendable {
     ///
     /// Keys are derived on demand, because the file may have been written under a different cluster name.
     private let keyring: Keyring
-    /// Writes run on this queue, because they block.
-    private let queue = DispatchQueue(label: "registry-file")
-    private let isWriting = Atomic(false)
+    private let disk: DiskQueue
 
     /// - Parameters:
     ///   - folder: The node's state directory.
@@ -55,6 +49,7 @@ package final class RegistryFile: Sendable {
     ///   - keyring: Its secondary secret is `cluster.secondary-secret`.
     package init(folder: String, cluster: String? = nil, keyring: Keyring) {
         self.folder = folder
+        disk = DiskQueue(folder: folder)
         self.cluster = cluster ?? ""
         self.keyring = keyring
     }
@@ -85,7 +80,7 @@ package final class RegistryFile: Sendable {
     ///
     /// After `timedOut`, they may still be written.
     package func write(_ records: [[UInt8]]) async throws(StoreError) {
-        try await onQueue { [self] () throws(StoreError) in
+        try await disk.run { [self] () throws(StoreError) in
             guard !records.isEmpty else { return try OpenFile.replace(Self.name, in: folder, with: emptyCopy) }
 
             var plain: [UInt8] = []
@@ -110,7 +105,7 @@ package final class RegistryFile: Sendable {
 
     /// Writes a small test file, and throws if that fails.
     package func checkWritable() async throws(StoreError) {
-        try await onQueue { [self] () throws(StoreError) in
+        try await disk.run { [self] () throws(StoreError) in
             let trialName = Self.name + ".trial"
             try OpenFile.replace(trialName, in: folder, with: Data([Self.newline]))
             try? FileManager.default.removeItem(atPath: "\(folder)/\(trialName)")
@@ -143,26 +138,4 @@ package final class RegistryFile: Sendable {
     }
 
     private static func purpose(of cluster: String) -> String { "registry file \(cluster)" }
-
-    // MARK: Writing
-
-    /// Creates the directory and runs `work`.
-    ///
-    /// If the disk hangs, one operation stays blocked and all later ones fail.
-    private func onQueue(_ work: @escaping @Sendable () throws(StoreError) -> Void) async throws(StoreError) {
-        let isStillBusy = isWriting.exchange(true, ordering: .sequentiallyConsistent)
-        guard !isStillBusy else { throw .timedOut }
-
-        let (results, continuation) = AsyncStream<Result<Void, StoreError>>.makeStream()
-        queue.async { [self] in
-            OpenFile.createDirectory(folder)
-            let result = Result(catching: work)
-            isWriting.store(false, ordering: .sequentiallyConsistent)
-            continuation.yield(result)
-        }
-
-        let result = await withTimeout(Self.writeTimeout) { await results.first { _ in true } }
-        guard let result else { throw .timedOut }
-        try result.get()
-    }
 }

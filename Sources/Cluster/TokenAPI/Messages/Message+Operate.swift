@@ -62,4 +62,52 @@ extension Message {
         ),
         advice: Localized(en: "check the other nodes' logs", zh: "请查看其他节点的日志")
     )
+
+    static func unknownMember(_ node: NodeName, members: [NodeName]) -> Message {
+        let names = members.map(\.rawValue)
+        return Message(
+            code: "remove-node.unknown",
+            severity: .info,
+            summary: Localized(
+                en: "there is no node named \(node). The members are \(names.joined(separator: ", "))",
+                zh: "没有名为 \(node) 的节点，现有节点：\(names.joined(separator: "、"))"
+            )
+        )
+    }
+
+    static func memberRunning(_ node: NodeName) -> Message {
+        Message(
+            code: "remove-node.running",
+            severity: .info,
+            summary: Localized(en: "node \(node) is still running", zh: "节点 \(node) 仍在运行"),
+            advice: Localized(
+                en: "stop it first. If it has just been killed, try again in five seconds",
+                zh: "请先停止该节点。如果进程刚被杀掉，请五秒后重试"
+            )
+        )
+    }
+
+    static func memberHoldsEvents(_ node: NodeName, count: Int) -> Message {
+        Message(
+            code: "remove-node.holds-events",
+            severity: .info,
+            summary: Localized(
+                en: "node \(node) has the only copy of some undelivered events (\(count))",
+                zh: "有 \(count) 个未投递的事件只保存在节点 \(node) 上"
+            ),
+            advice: Localized(
+                en: "start it and let it deliver them, or give them up with `wxkeeper node remove \(node) --force`",
+                zh: "请启动该节点，等事件投递完再移除；确定放弃这些事件，请执行 `wxkeeper node remove \(node) --force`"
+            )
+        )
+    }
+
+    static func removalUnconfirmed(cause: Message) -> Message {
+        Message(
+            code: "remove-node.unconfirmed",
+            severity: .info,
+            summary: Localized(en: "Redis did not confirm the removal: \(cause)", zh: "Redis 未确认移除结果：\(cause)"),
+            advice: Localized(en: "try again when Redis is available", zh: "请等 Redis 恢复后重试")
+        )
+    }
 }

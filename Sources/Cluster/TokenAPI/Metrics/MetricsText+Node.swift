@@ -16,12 +16,19 @@ extension MetricsText {
         add("epoch", "The current term.", health.epoch)
         add("redis_reachable", "Whether Redis responded to the last heartbeat.", flag: health.isStoreReachable)
         add("stale", "Whether this node cannot confirm that it is up to date.", flag: health.isStale)
-        add("nodes", "Nodes seen in the last five seconds.", status.members.count { !$0.isMissing })
         add("apps", "Configured apps.", health.appCount)
         add("apps_unhealthy", "Apps whose token or ticket needs attention.", health.unhealthyAppCount)
         add("uptime_seconds", "Time since this node started.", status.uptime.inSeconds)
         add("sync_age_seconds", "Time since Redis last confirmed this node's data.", health.syncAge?.inSeconds)
         add("lease_ttl_seconds", "Time left on the leader's lease.", health.leaseLeft?.inSeconds)
+    }
+
+    mutating func addMembers(_ members: [MemberStatus]) {
+        let upFlags = members.map { Sample(["member": $0.name.rawValue], $0.state == .up ? 1 : 0) }
+        let crashes = members.map { Sample(["member": $0.name.rawValue], $0.crashAges.count) }
+        add("nodes", "Members that are up.", members.count { $0.state == .up })
+        add("member_up", "Whether a member is up, rather than stopped or lost.", samples: upFlags)
+        add("member_crashes", "A member's crashes in the last hour.", samples: crashes)
     }
 
     mutating func add(_ alarms: [Alarm]) {

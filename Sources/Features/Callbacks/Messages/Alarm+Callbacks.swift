@@ -82,10 +82,10 @@ extension Alarm {
             ),
             advice: Localized(
                 en: """
-                    start a node with its node.state directory; if the disk is lost, wait for the other events to be \
-                    delivered, then discard the remaining backlog
+                    start a node with its node.state directory; if the disk is lost, run \
+                    `wxkeeper node remove \(node) --force`
                     """,
-                zh: "请用它的 node.state 目录启动一个节点；如果磁盘已经损毁，等其他事件投递完，再清空剩余的积压"
+                zh: "请用它的 node.state 目录启动一个节点；如果磁盘已经损毁，请执行 `wxkeeper node remove \(node) --force`"
             )
         )
         return Alarm(message, name: node.rawValue, isUrgent: true)

@@ -82,6 +82,13 @@ final class BacklogMonitor: Sendable {
         }
     }
 
+    /// Deletes the last reports of removed members, so that their events no longer count as waiting.
+    func deleteReports(of removed: Set<NodeName>) async {
+        for peer in overview.peers where removed.contains(peer.content.node) {
+            await delete(peer)
+        }
+    }
+
     /// Deletes the queues once per suspension, to free Redis memory for tokens.
     private func purgeIfSuspended() async {
         guard let shared = store.shared, shared.budget.isSuspended else {
@@ -171,7 +178,7 @@ final class BacklogMonitor: Sendable {
                 await publish(peer)
             }
             if peer.isObsolete(given: snapshot.queues, at: .now) {
-                try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: ""))
+                await delete(peer)
             } else {
                 current.append(peer)
             }
@@ -212,6 +219,10 @@ final class BacklogMonitor: Sendable {
             peer.age += .now - last.at + PeerReport.maxRunningAge
             return peer
         }
+    }
+
+    private func delete(_ peer: PeerReport) async {
+        try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: ""))
     }
 
     private func publish(_ peer: PeerReport) async {

@@ -3,6 +3,7 @@ import Basics
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 
 extension InboxOverview {
     static let lossAlarmDuration = Duration.seconds(3600)
@@ -32,15 +33,17 @@ extension InboxOverview {
         return alarms
     }
 
-    /// Returns the alarms for stranded events and configured subscribers, most serious first.
+    /// Returns the alarms for absent members that have the only copy of some events.
+    static func strandedEventAlarms(on members: [MemberStatus]) -> [Alarm] {
+        let holders = members.filter { $0.unqueuedEvents > 0 && $0.absence >= maxDowntime }
+        return holders.prefix(maxAlarms).map { .eventsStranded($0.name, count: $0.unqueuedEvents) }
+    }
+
+    /// Returns the alarms for replaced outboxes and configured subscribers, most serious first.
     func eventAlarms(in directory: Directory, at now: Date) -> [Alarm] {
         var alarms: [Alarm] = []
-        for peer in peers where peer.content.unqueuedCount > 0 {
-            if peer.isReplaced {
-                alarms.append(.outboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
-            } else if peer.age >= Self.maxDowntime {
-                alarms.append(.eventsStranded(peer.content.node, count: peer.content.unqueuedCount))
-            }
+        for peer in peers where peer.isReplaced && peer.content.unqueuedCount > 0 {
+            alarms.append(.outboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
         }
         for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
             guard let subscriber = directory.subscriber(id) else { continue }

@@ -62,6 +62,12 @@ package struct InboxOverview: Sendable {
         }
     }
 
+    /// The number of events that exist only on each other node's disk.
+    var unqueuedCountsByPeer: [NodeName: Int] {
+        let counts = peers.filter { $0.content.lostAt == nil }.map { ($0.content.node, $0.content.unqueuedCount) }
+        return Dictionary(counts, uniquingKeysWith: +)
+    }
+
     /// Whether another node publishes no reports, and so cannot be delivering from Redis.
     func isSilent(_ node: NodeName) -> Bool {
         let reports = peers.filter { $0.content.node == node }

@@ -19,6 +19,7 @@ struct StatusBuilder {
     private let diagnosis: Diagnosis
     private let snapshot: Snapshot
     private let me: Member
+    private let members: [MemberStatus]
     private let status: NodeStatus
     private let language: Language
     private let registryState: Registrar.State
@@ -32,6 +33,7 @@ struct StatusBuilder {
         self.language = language
         diagnosis = node.diagnosis
         me = node.me
+        members = node.members
         registryState = node.registryState
         keyring = node.keyring
         rotation = node.rotationStatus
@@ -70,8 +72,8 @@ struct StatusBuilder {
             redis: RedisState(health, isSingleNode: snapshot.isSingleNode),
             syncAgeMs: health.syncAge?.milliseconds,
             stale: health.isStale,
-            nodes: status.members.filter { !$0.isMissing }.map(peer),
-            nodesMissing: status.members.filter(\.isMissing).map(peer),
+            nodes: members.filter { $0.state == .up }.map(peer),
+            nodesMissing: members.filter { $0.state != .up }.map(peer),
             counters: counters(readCount: readCount, measurements: measurements),
             apps: page.credentials.map(credential),
             listing: page.listing,
@@ -109,7 +111,7 @@ struct StatusBuilder {
         )
     }
 
-    private func peer(from seen: SeenMember) -> StatusDocument.Peer {
+    private func peer(from seen: MemberStatus) -> StatusDocument.Peer {
         let member = seen.member
         // While the store is unavailable, its entry for this node does not reflect reloads.
         let details = member.incarnation == me.incarnation ? me : member
@@ -117,7 +119,11 @@ struct StatusBuilder {
         return StatusDocument.Peer(
             name: member.name.rawValue,
             address: member.address,
-            leader: member.name == status.health.leader,
+            state: seen.state,
+            crashed: seen.hasCrashed,
+            crashes: seen.crashAges.count,
+            unqueuedEvents: seen.unqueuedEvents,
+            leader: seen.state == .up && member.name == status.health.leader,
             lastSeenMs: seen.silence.milliseconds,
             wechat: member.reachesWeChat ? "healthy" : "unhealthy",
             appsDiffer: differences.contains { $0.kind == .appsDiffer },

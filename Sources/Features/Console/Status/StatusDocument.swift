@@ -1,3 +1,4 @@
+package import KeeperNode
 package import KeeperRegistry
 package import TokenAPI
 
@@ -27,9 +28,9 @@ package struct StatusDocument: Codable, Sendable {
     package var stale: Bool
     /// The live nodes, including the responding node.
     package var nodes: [Peer]
-    /// Nodes that disappeared without shutting down.
+    /// The members that are stopped or lost.
     ///
-    /// They stay listed for a day.
+    /// They stay listed until they are removed.
     package var nodesMissing: [Peer]
     package var counters: Counters
     /// One page of tokens and tickets.
@@ -84,6 +85,13 @@ package struct StatusDocument: Codable, Sendable {
     package struct Peer: Codable, Sendable {
         package var name: String
         package var address: String
+        package var state: MemberStatus.State
+        /// Whether a lost node is known to have crashed.
+        package var crashed: Bool
+        /// The number of crashes in the last hour.
+        package var crashes: Int
+        /// See `MemberStatus.unqueuedEvents`.
+        package var unqueuedEvents: Int
         package var leader: Bool
         package var lastSeenMs: Int64
         /// `unhealthy` if the node recently failed to reach WeChat, otherwise `healthy`.

@@ -67,6 +67,7 @@ final class TestCluster {
         let service = NodeService(
             registrar: registrar,
             store: spy,
+            roster: RosterStore(folder: "\(folder)/\(name)", singleNode: NodeName(name), keyring: Keyring(secret)),
             keyring: Keyring(secret),
             version: "1.2.3",
             logger: log.logger

@@ -9,6 +9,7 @@ struct RedisKeys: Sendable {
 
     var lease: String { prefix + "lease" }
     var nodes: String { prefix + "nodes" }
+    var roster: String { prefix + "roster" }
     var changes: String { prefix + "changes" }
     var registry: String { prefix + "registry" }
     var mirrors: String { prefix + "mirrors" }

@@ -65,12 +65,14 @@ struct StoredNode {
     /// The time since its last tick.
     let silence: Duration
     let encryptedMember: String
+    let hasCrashed: Bool
 
     init(_ reply: RedisReply) throws(RedisError) {
         var fields = FieldReader(reply)
         name = fields.text()
         silence = try fields.milliseconds()
         encryptedMember = fields.text()
+        hasCrashed = fields.flag()
     }
 }
 

@@ -170,7 +170,7 @@ final class Scripts: Sendable {
         guard let member: Member = keyring.decryptJSON(node.encryptedMember, context: Context.node(node.name)) else {
             return nil
         }
-        return SeenMember(member, silence: node.silence)
+        return SeenMember(member, silence: node.silence, hasCrashed: node.hasCrashed)
     }
 
     private func record(in fields: RedisReply, of id: CredentialID) throws(RedisError) -> Record? {
@@ -220,6 +220,22 @@ final class Scripts: Sendable {
     /// Decrypts a `listNodes` reply, skipping any entries that fail.
     func members(in reply: ScriptReply) throws(RedisError) -> [SeenMember] {
         try reply.result.elements.map(StoredNode.init).compactMap(decryptNode)
+    }
+
+    func markCrashed(_ node: NodeName) -> ScriptCall {
+        script("markCrashed", keys: [], arguments: [node.rawValue])
+    }
+
+    func deleteHeartbeat(of node: NodeName) -> ScriptCall {
+        script("deleteHeartbeat", keys: [], arguments: [node.rawValue])
+    }
+
+    func readRoster() -> ScriptCall {
+        script("readRoster", keys: [keys.roster], arguments: [])
+    }
+
+    func replaceRoster(marked mark: String, with encrypted: String) -> ScriptCall {
+        script("replaceRoster", keys: [keys.roster], arguments: [mark, encrypted])
     }
 
     func readRegistry(after position: RegistryLog.Position) -> ScriptCall {

@@ -23,7 +23,7 @@ function eventItem(entry) {
   const details = [
     !isClientAction(entry) && entry.client && t(`by ${entry.client}`, `操作人 ${entry.client}`),
     entry.appid && entry.appid !== route.id && (entry.name ?? entry.appid),
-    !isAboutLease(entry) && t(`on ${entry.node}`, `节点 ${entry.node}`),
+    !isAboutLease(entry) && !isAboutMember(entry) && t(`on ${entry.node}`, `节点 ${entry.node}`),
     entry.reason,
   ];
   const text = element("div", eventTitle(entry), small(details.filter(Boolean).join(" · ")));
@@ -34,6 +34,10 @@ function eventItem(entry) {
 
 function isAboutLease(entry) {
   return entry.type === "takeover" || entry.type === "step-down";
+}
+
+function isAboutMember(entry) {
+  return entry.type === "crash" || entry.type === "membership";
 }
 
 /** Whether a client caused the entry. If so, its summary already names the client. */

@@ -8,7 +8,7 @@ import { t } from "../Parts/language.js";
 import { canOperate } from "../Parts/permissions.js";
 import { request } from "../Parts/requests.js";
 import { status, statusError } from "../Parts/status.js";
-import { badge, button, card, code, loaded, small, table, viewHeader } from "../Parts/widgets.js";
+import { badge, button, card, code, loaded, notice, small, table, viewHeader } from "../Parts/widgets.js";
 
 export function nodesView() {
   const canStepDown = canOperate() && Boolean(status.leader) && status.nodes.length > 1;
@@ -18,18 +18,19 @@ export function nodesView() {
     viewHeader(t("Nodes", "节点"), subtitle, canStepDown && button(t("Step down", "切换 leader"), showStepDown)),
     card("nodes", null, null, nodeTable()),
     status.secondary_secret && rotationCard(status.secondary_secret),
-    element("div.columns", card("terms", t("Leader history", "leader 切换记录"), null, terms), alarmsCard()),
+    element("div.columns", card("terms", t("Leader and node history", "leader 切换和节点记录"), null, terms), alarmsCard()),
   ];
 }
 
 function nodeTable() {
   return table([...status.nodes_missing, ...status.nodes], node => node.name, [
     { title: t("Node", "节点"), cell: nodeNameCell, style: "wide" },
-    { title: t("Status", "状态"), cell: nodeBadge },
+    { title: t("Status", "状态"), cell: statusCell },
     { title: t("Version", "版本"), cell: node => node.version ?? "–" },
     { title: t("Configuration", "配置指纹"), cell: node => node.configuration ? code(node.configuration) : "–" },
     { title: t("Started", "启动时间"), cell: node => node.started_at ? timeAgo(node.started_at) : "–" },
     { title: t("Last reload", "最近重新加载"), cell: node => node.reloaded_at ? timeAgo(node.reloaded_at) : "–" },
+    { cell: removeButton, style: "figure" },
   ]);
 }
 
@@ -37,12 +38,25 @@ function nodeNameCell(node) {
   return [element("b", node.name), " ", node.leader && badge("accent", "leader"), small(code(node.address))];
 }
 
+function statusCell(node) {
+  const { crashes, unqueued_events: events } = node;
+  return [
+    nodeBadge(node),
+    crashes > 0 && small(t(`Crashes in the last hour: ${crashes}`, `一小时内崩溃 ${crashes} 次`)),
+    events > 0 && small(t(`Events only on its disk: ${events}`, `${events} 个事件只保存在该节点上`)),
+  ];
+}
+
+function removeButton(node) {
+  return node.state !== "up" && canOperate() && button(t("Remove", "移除"), () => showRemoval(node));
+}
+
 function nodeBadge(node) {
   if (status.stale && node.name !== status.node.name) return badge("", t("Unknown", "未知"));
-  if (status.nodes_missing.includes(node)) {
-    const downtime = formatDuration(node.last_seen_ms / 1000);
-    return badge("critical", t(`Offline for ${downtime}`, `已失联 ${downtime}`));
-  }
+  const downtime = formatDuration(node.last_seen_ms / 1000);
+  if (node.state === "stopped") return badge("warning", t(`Stopped ${downtime} ago`, `已停止 ${downtime}`));
+  if (node.crashed) return badge("critical", t(`Crashed ${downtime} ago`, `${downtime}前崩溃`));
+  if (node.state === "lost") return badge("critical", t(`Lost ${downtime} ago`, `已失联 ${downtime}`));
   if (node.wechat === "unhealthy") return badge("warning", t("WeChat calls failing", "调用微信失败"));
   if (node.clients_differ) return badge("warning", t("Clients differ", "客户端配置不一致"));
   if (node.apps_differ) return badge("warning", t("Apps differ", "应用配置不一致"));
@@ -86,6 +100,25 @@ function showStepDown() {
     title: t(`Make ${status.leader} step down?`, `将 leader 从 ${status.leader} 切换到其他节点？`),
     submitLabel: t("Step down", "切换"),
     content: element("p", t("Another node takes over. Callers keep getting tokens.", "其他节点会立即接管，不影响业务获取 token。")),
+    submit,
+  });
+}
+
+function showRemoval({ name, unqueued_events: events }) {
+  async function submit() {
+    await request("POST", "operate/remove-node", { node: name, force: events > 0 });
+    showOutcome(t("Node removed", "节点已移除"), t(`${name} is no longer a member.`, `${name} 已不在集群中。`));
+  }
+  const effect = t("This ends its alarm. It rejoins if it starts again.", "移除后不再为它告警。该节点再次启动后会自动重新加入。");
+  const loss = events > 0 && notice("warning", t(
+    `It has the only copy of some events (${events}). They are delivered only if it starts again.`,
+    `有 ${events} 个事件只保存在该节点上，不再启动它就无法投递。`,
+  ));
+  showForm({
+    title: t(`Remove node ${name}?`, `移除节点 ${name}？`),
+    submitLabel: t("Remove", "移除"),
+    isDangerous: true,
+    content: [element("p", effect), loss],
     submit,
   });
 }

@@ -1,0 +1,182 @@
+import Alarms
+import Basics
+import KeeperCore
+import KeeperStore
+import Synchronization
+import Threads
+
+/// Keeps this node's `Membership` in step with the store and the disk, and raises its alarms.
+///
+/// Changes are written with a compare-and-set, so only the first node to notice an event adds it to the history.
+final class MemberMonitor: Sendable {
+    private typealias Job = @Sendable () async -> Void
+    /// Changes a membership, and returns the events for the history.
+    private typealias Change = (inout Membership) -> [HistoryEvent]
+
+    private static let period = Duration.milliseconds(250)
+    private static let maxAttempts = 5
+
+    private let store: RosterStore
+    private let table: ReadTable
+    private let peers: PeerClient
+    private let reporter: Reporter
+    private let board: AlarmBoard
+    private let processDetails: ProcessDetails
+    private let clock: NodeClock
+
+    /// Only jobs change this, one at a time.
+    private let membership: Mutex<Membership>
+    /// The roster that was last saved on the disk.
+    private let saved = Mutex<Roster?>(nil)
+    private let unqueuedEvents = Mutex<[NodeName: Int]>([:])
+    /// This queue is bounded by the server, which limits the number of concurrent operations.
+    private let jobs = AsyncStream<Job>.makeStream()
+
+    init(
+        store: RosterStore,
+        table: ReadTable,
+        peers: PeerClient,
+        reporter: Reporter,
+        board: AlarmBoard,
+        processDetails: ProcessDetails,
+        clock: NodeClock
+    ) {
+        self.store = store
+        self.table = table
+        self.peers = peers
+        self.reporter = reporter
+        self.board = board
+        self.processDetails = processDetails
+        self.clock = clock
+        membership = Mutex(Membership(roster: Self.decode(store.readFile()), storeOffset: clock.wallOffset))
+    }
+
+    var members: [MemberStatus] { current.members(table.node, at: clock.now) }
+    var removed: Set<NodeName> { current.roster.removed }
+
+    /// Runs until the task is cancelled.
+    func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask {
+                repeat { await self.synchronize() } while await Task.pause(for: Self.period)
+            }
+            for await job in jobs.stream {
+                await job()
+            }
+        }
+    }
+
+    /// Records this node's state and what it has seen, in the store and on the disk, as far as they work.
+    func synchronize() async {
+        await enqueue { [self] in
+            if case .failure = await commit(observe) {
+                await commitLocally(observe)
+            }
+        }
+    }
+
+    /// See `NodeAPI.recordUnqueuedEvents(_:)`.
+    func recordUnqueuedEvents(_ counts: [NodeName: Int]) {
+        let listed = current.roster.entries
+        unqueuedEvents.withLock { known in
+            let cleared = known.filter { listed[$0.key] != nil }.mapValues { _ in 0 }
+            known = cleared.merging(counts) { _, count in count }
+        }
+    }
+
+    /// See `NodeAPI.removeMember(_:isForced:for:)`.
+    func remove(_ name: NodeName, isForced: Bool, for client: String) async throws(RemovalRejection) -> MemberStatus {
+        await synchronize()
+        guard var target = members.first(where: { $0.name == name }) else { throw .unknown }
+        // A node that is cut off from Redis counts as lost, but may still be serving.
+        guard target.state != .up, await peers.inventoryDigest(of: target.member) == nil else { throw .running }
+
+        target.unqueuedEvents = unqueuedEvents.withLock { $0[name] } ?? target.unqueuedEvents
+        guard target.unqueuedEvents == 0 || isForced else { throw .holdsEvents(count: target.unqueuedEvents) }
+
+        let outcome = await enqueue { [self] in
+            await commit { membership in
+                let isRemoved = membership.roster.remove(name, at: clock.now + membership.storeOffset)
+                return isRemoved ? [.nodeRemoved(name, by: client)] : []
+            }
+        }
+        guard let outcome else { throw .storeFailed(.closed) }
+        try outcome.mapError(RemovalRejection.storeFailed).get()
+        guard removed.contains(name) else { throw .running }
+
+        await store.deleteHeartbeat(of: name)
+        return target
+    }
+
+    // MARK: Details
+
+    private var current: Membership { membership.withLock { $0 } }
+
+    /// Runs `work` after all earlier jobs, or returns nil if this task or the monitor is cancelled.
+    private func enqueue<Value: Sendable>(_ work: @escaping @Sendable () async -> Value) async -> Value? {
+        let (results, continuation) = AsyncStream<Value>.makeStream()
+        guard case .enqueued = jobs.continuation.yield({ continuation.yield(await work()) }) else { return nil }
+        return await results.first { _ in true }
+    }
+
+    private func observe(_ membership: inout Membership) -> [HistoryEvent] {
+        var node = table.node
+        processDetails.fillIn(&node.me)
+        let events = membership.observe(node, at: clock.now)
+
+        // The nodes' counts can differ for a moment, so only one node writes them.
+        if node.isLeader(at: clock.now) {
+            for (name, count) in unqueuedEvents.withLock({ $0 }) {
+                membership.roster.recordUnqueuedEvents(count, of: name)
+            }
+        }
+        return events
+    }
+
+    /// Merges the store's copy, applies `change`, and writes the result back if it differs.
+    private func commit(_ change: Change) async -> Result<Void, StoreError> {
+        do {
+            for _ in 1...Self.maxAttempts {
+                let reading = try await store.read()
+                let stored = Self.decode(reading.contents)
+                membership.withLock { membership in
+                    membership.roster.merge(stored)
+                    membership.storeOffset = reading.time - clock.now
+                }
+
+                var next = current
+                let events = change(&next)
+                if next.roster != stored {
+                    guard try await store.replace(reading, with: JSON.encode(next.roster)) else { continue }
+                }
+                next.hasRegistered = true
+                await adopt(next, recording: events)
+                return .success(())
+            }
+            return .failure(.timedOut)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    private func commitLocally(_ change: Change) async {
+        var next = current
+        let events = change(&next)
+        await adopt(next, recording: events)
+    }
+
+    private func adopt(_ next: Membership, recording events: [HistoryEvent]) async {
+        membership.withLock { $0 = next }
+        board.set(AlarmBoard.Alarms(shared: members.alarms), from: "members")
+        for event in events {
+            reporter.auditAndRecord(HistoryEntry(event), at: clock.now + next.storeOffset)
+        }
+        if next.roster != saved.withLock({ $0 }), await store.writeFile(JSON.encode(next.roster)) {
+            saved.withLock { $0 = next.roster }
+        }
+    }
+
+    private static func decode(_ json: [UInt8]) -> Roster {
+        (try? JSON.decode(Roster.self, from: json)) ?? Roster()
+    }
+}

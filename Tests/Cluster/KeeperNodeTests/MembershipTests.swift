@@ -1,0 +1,57 @@
+import Alarms
+import Testing
+
+@testable import KeeperCore
+@testable import KeeperNode
+
+struct MembershipTests {
+    private let a = Member(name: NodeName("a"), incarnation: 1, address: "")
+    private let b = Member(name: NodeName("b"), incarnation: 2, address: "")
+
+    @Test func `a removal survives an outdated copy, but not a new start`() {
+        var outdated = Roster()
+        outdated.register(b, as: .stopped, at: .seconds(1))
+        var roster = outdated
+        _ = roster.remove(b.name, at: .seconds(2))
+
+        roster.merge(outdated)
+        #expect(roster.removed == [b.name])
+
+        outdated.register(b, as: .running, at: .seconds(3))
+        roster.merge(outdated)
+        #expect(roster.removed == [])
+    }
+
+    @Test func `a full roster forgets its oldest entries`() {
+        var roster = Roster()
+        for number in 0...Roster.maxEntries {
+            let member = Member(name: NodeName("\(number)"), incarnation: 1, address: "")
+            roster.register(member, as: .stopped, at: Instant(.seconds(number)))
+        }
+
+        #expect(roster.entries.count == Roster.maxEntries)
+        #expect(roster.entries[NodeName("0")] == nil)
+    }
+
+    @Test func `a jump of the store's clock is not enough to lose a node`() {
+        var membership = Membership(roster: Roster(), storeOffset: .zero)
+        membership.roster.register(b, as: .running, at: .origin)
+        var node = NodeState(me: a)
+        node.isStoreReachable = true
+        node.update(members: [SeenMember(b, silence: .seconds(3600))])
+
+        #expect(membership.observe(node, at: .seconds(10)) == [])
+        #expect(membership.observe(node, at: .seconds(13)) == [.nodeLost(b.name)])
+    }
+
+    @Test(arguments: [([1, 2], false), ([1, 2, 3000], true), ([601, 602, 603], false)])
+    func `three crashes in an hour raise an alarm for ten minutes`(secondsAgo: [Int], isAlarm: Bool) {
+        let members = secondsAgo.map { seconds in
+            var member = MemberStatus(a, state: .up)
+            member.crashAges = [.seconds(seconds)]
+            return member
+        }
+
+        #expect(members.alarms.map(\.kind) == (isAlarm ? ["node-crashing"] : []))
+    }
+}

@@ -1,0 +1,57 @@
+import CurlClient
+import TestSupport
+import Testing
+
+@Suite(.serialized) struct MemberTests {
+    @Test func aStoppedNodeIsRememberedUntilItIsRemoved() async throws {
+        try await withCluster {
+            $0.nodes = 2
+        } do: { cluster in
+            let survivor = cluster.nodes[0]
+            let remove = { try await survivor.http.post("/operate/remove-node", ["node": "b"]).status }
+            #expect(try await remove() == 409)
+
+            try await cluster.nodes[1].stop()
+            try await survivor.stop()
+            try await cluster.redis.run("FLUSHDB")
+            try await survivor.start()
+            try await eventually(survivor.http, shows: "1 of 2 nodes up: node b stopped")
+
+            #expect(try await remove() == 200)
+            try await eventually(survivor.http, shows: #""problems":[]"#)
+        }
+    }
+
+    @Test func aCrashIsCalledACrashAfterRelease() async throws {
+        try await withCluster {
+            $0.nodes = 2
+        } do: { cluster in
+            let leader = try await cluster.leader()
+            let follower = try await cluster.follower()
+
+            await leader.kill()
+            try await leader.release()
+
+            try await eventually(follower.http, shows: "node \(leader.name) crashed")
+            try await eventually(follower.http, shows: "the previous leader (\(leader.name)) crashed", at: "/history")
+        }
+    }
+
+    @Test func aSingleNodeCountsItsCrashesButNotItsStops() async throws {
+        try await withCluster {
+            $0.nodes = 1
+            $0.isSingleNode = true
+        } do: { cluster in
+            let node = cluster.nodes[0]
+            try await node.stop()
+            for _ in 1...3 {
+                try await node.start()
+                try await eventually("the node listens") { await node.http.isOK("/livez") }
+                await node.kill()
+            }
+            try await node.start()
+
+            try await eventually(node.http, shows: "crashed 3 times")
+        }
+    }
+}
