@@ -13,7 +13,9 @@ import { refreshButton, showChangeSecret } from "../Views/appForms.js";
 import { subscribersLink } from "../Views/callbacks.js";
 
 const TRAFFIC_PROBLEMS = ["quota-exceeded", "requests-failing"];
-const WRONG_SECRET_ERRCODES = [40001, 40125];
+const INVALID_SECRET_ERRCODE = 40125;
+/** For token fetches only. In other calls, 40001 is about the token. */
+const WRONG_SECRET_ERRCODES = [40001, INVALID_SECRET_ERRCODE];
 
 let isExpanded = false;
 
@@ -97,7 +99,8 @@ function problemDetails(problem) {
 function affectedApp(app, problem) {
   const name = link(href("apps", ownerOf(app.appid)), element("b", appLabel(app)));
   if (TRAFFIC_PROBLEMS.includes(problem.code)) {
-    return element("p.affected", { key: app.appid }, name, element("span.actions", trafficLinks(app)));
+    const actions = element("span.actions", secretButton(app, problem), trafficLinks(app));
+    return element("p.affected", { key: app.appid }, name, actions);
   }
   const wait = formatDuration(app.next_attempt_seconds);
   const willRetry = app.error && app.next_attempt_seconds > 0;
@@ -107,13 +110,14 @@ function affectedApp(app, problem) {
     name,
     element("span", impact(app, problem.code)),
     willRetry && element("span", t(`Next attempt in ${wait}.`, `${wait}后自动重试。`)),
-    secretButton(app),
+    secretButton(app, problem),
     app.error && refreshButton(app),
   );
 }
 
-function secretButton(app) {
-  const isSecretRejected = app.type !== "ticket" && WRONG_SECRET_ERRCODES.includes(app.error?.errcode);
+function secretButton(app, problem) {
+  const hasFailedFetch = app.type !== "ticket" && WRONG_SECRET_ERRCODES.includes(app.error?.errcode);
+  const isSecretRejected = hasFailedFetch || problem.errcode === INVALID_SECRET_ERRCODE;
   const isOffered = isSecretRejected && app.source === "api" && canEdit();
   return isOffered && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app));
 }

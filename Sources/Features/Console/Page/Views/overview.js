@@ -1,7 +1,7 @@
 // The default view: a summary of the last 24 hours.
 
 import { chartLegend, hourlyChart } from "../Parts/chart.js";
-import { element } from "../Parts/dom.js";
+import { element, isAbsent } from "../Parts/dom.js";
 import { BEIJING_OFFSET_MS, beijingDay, formatDuration, formatNumber, HOUR_MS, MINUTE_MS } from "../Parts/format.js";
 import { eventList, historyResource, termList } from "../Parts/history.js";
 import { t } from "../Parts/language.js";
@@ -56,12 +56,11 @@ function tile(target, title, value, note, tone = "") {
 function tokenTile() {
   const { seconds_left: left, apps, unhealthy_apps: unhealthy } = status.counters;
   const title = t("Next token expires in", "token 最短剩余时间");
-  if (status.listing.total === 0) return tile(href("apps"), title, "–", t("No apps yet", "还没有应用"));
-  if (apps === 0) return tile(href("apps"), title, "–", t("No app needs a token", "所有应用均无需 token"));
-  const note = t(
-    `${formatNumber(apps - unhealthy)} of ${formatNumber(apps)} tokens healthy`,
-    `共 ${apps} 个 token，${apps - unhealthy} 个正常`,
-  );
+  if (apps === 0) return tile(href("apps"), title, "–", t("No apps yet", "还没有应用"));
+  if (isAbsent(left)) return tile(href("apps"), title, "–", t("No app needs a token", "所有应用均无需 token"));
+  const note = unhealthy > 0
+    ? t(`Unhealthy tokens: ${formatNumber(unhealthy)}`, `${unhealthy} 个 token 异常`)
+    : t("All tokens are healthy", "所有 token 均正常");
   if (!left) return tile(href("apps"), title, t("No token", "无 token"), note, "critical");
   return tile(href("apps"), title, formatDuration(left), note);
 }
