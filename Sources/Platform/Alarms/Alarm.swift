@@ -27,10 +27,8 @@ package struct Alarm: Hashable, Sendable {
     /// Alarms about different apps are reported together if their kinds and messages are equal.
     package let message: Message
 
-    /// Whether the alarm is sent to the webhook immediately, rather than after `delay`.
+    /// Whether the alarm is sent to the webhook immediately, rather than after it has lasted for a minute.
     package var isUrgent: Bool
-    /// How long the alarm must last before it is sent to the webhook.
-    package var delay = AlarmTracker.debounceInterval
     /// How often the alarm is resent to the webhook while it is active.
     package var reminderInterval = Duration.seconds(3600)
     /// Identifies what the operator has to do.

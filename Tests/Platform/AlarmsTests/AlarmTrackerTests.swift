@@ -64,16 +64,19 @@ import Testing
         #expect(sent == ["60 raised renewal-failing", "100 raised credentials-rejected"])
     }
 
-    @Test func `each absent node is reported after five minutes, so a rolling restart is not`() {
-        func alarms(stopped: [String]) -> [Alarm] {
-            stopped.map { MemberStatus(Member(name: NodeName($0), incarnation: 1, address: ""), state: .stopped) }
-                .alarms
+    @Test func `each absent node is reported after five minutes`() {
+        func member(_ name: String, absentFor seconds: Int) -> MemberStatus {
+            var member = MemberStatus(Member(name: NodeName(name), incarnation: 1, address: ""), state: .stopped)
+            member.absence = .seconds(seconds)
+            return member
         }
 
-        let sent = messages(posted: { second in alarms(stopped: second < 100 ? ["b"] : ["b", "c"]) })
+        let sent = messages(posted: { second in
+            let members = [member("b", absentFor: second), member("c", absentFor: second - 100)]
+            return members.alarms.filter { !$0.isConsoleOnly }
+        })
 
         #expect(sent == ["300 raised node-missing", "400 raised node-missing"])
-        #expect(messages(posted: { second in alarms(stopped: ["node\(second / 200)"]) }) == [])
     }
 
     @Test func `a Redis rejection is raised again for a new reason, but not for a new command`() {

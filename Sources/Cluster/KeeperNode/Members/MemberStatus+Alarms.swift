@@ -3,8 +3,8 @@ import Basics
 import KeeperCore
 
 extension [MemberStatus] {
-    /// Long enough to upgrade a node or to reboot its machine.
-    private static let allowedAbsence = Duration.seconds(300)
+    /// With the webhook's usual delay this makes five minutes, enough to upgrade a node or to reboot its machine.
+    private static let allowedAbsence = Duration.seconds(240)
     private static let maxAbsenceAlarms = 10
     private static let crashesForAlarm = 3
     /// The alarm about crashes ends this long after the last one.
@@ -34,10 +34,7 @@ extension [MemberStatus] {
     private func absenceAlarm(about absent: MemberStatus) -> Alarm {
         let upCount = count { $0.state == .up }
         var alarm = Alarm(.nodeMissing(absent, upCount: upCount, of: count), name: absent.name.rawValue)
-        // Once the time is up, the usual delay applies, so that a new leader does not wait all over again.
-        if absent.absence < Self.allowedAbsence {
-            alarm.delay = Self.allowedAbsence
-        }
+        alarm.isConsoleOnly = absent.absence < Self.allowedAbsence
         return alarm
     }
 }

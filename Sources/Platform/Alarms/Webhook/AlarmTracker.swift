@@ -2,7 +2,7 @@ import KeeperCore
 
 /// Decides which alarms go to the webhook, and when.
 ///
-/// An alarm is sent once it has lasted for its `delay`, again at its reminder interval, and once more when it
+/// An alarm is sent once it has lasted for `debounceInterval`, again at its reminder interval, and once more when it
 /// clears.
 struct AlarmTracker {
     /// How long an alarm must be present before it is raised, or absent before it is cleared.
@@ -117,7 +117,7 @@ struct AlarmTracker {
             return now - delivery.sentAt >= entry.alarm.reminderInterval ? .ongoing : nil
         }
 
-        let isPastDebounce = now - entry.firstSeen >= entry.alarm.delay
+        let isPastDebounce = now - entry.firstSeen >= Self.debounceInterval
         return entry.alarm.isUrgent || isPastDebounce ? .raised : nil
     }
 }
