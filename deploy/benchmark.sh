@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures wxkeeper's CPU time per request against nginx, for typical client workloads. A full run takes about
-# three minutes, and exits with 1 if a request fails or a target is missed. docs/performance.md explains the rows.
+# three minutes, and exits with 1 if a request fails or a target is missed. docs/internals/performance.md explains the
+# rows.
 #
 #   --program FILE    The wxkeeper to measure. Default: a new release build.
 #   --rows REGEX      Only the rows whose names match, such as 'kept http ' or 'gateway'.

@@ -10,8 +10,9 @@
 #   docker compose --file deploy/compose.yaml up --detach --wait
 #   curl -H 'Authorization: Bearer CLIENT_KEY' http://127.0.0.1:2130/token
 #
-# Add more apps and clients in the console, or mount a configuration file: docs/configuration.md. Each node keeps a copy
-# of what you add, and its undelivered callbacks, in a volume, so `down --volumes` deletes them permanently.
+# Add more apps and clients in the console, or mount a configuration file: docs/reference/configuration.md. Each node
+# keeps a copy of what you add, and its undelivered callbacks, in a volume, so `down --volumes` deletes them
+# permanently.
 name: wxkeeper
 
 x-node: &node

@@ -30,9 +30,9 @@ struct DocumentTests {
 
     /// The prose can differ, but the sequence of headings, code blocks and table rows must match.
     @Test func `every user page has a Chinese translation with the same outline`() throws {
-        for name in userPageNames {
-            let english = name == "README.md" ? name : "docs/\(name)"
-            #expect(try outline(of: english) == outline(of: "docs/zh/\(name)"), "\(name)")
+        for path in userPages {
+            let english = path == "README.md" ? path : "docs/\(path)"
+            #expect(try outline(of: english) == outline(of: "docs/zh/\(path)"), "\(path)")
         }
     }
 
@@ -59,8 +59,10 @@ struct DocumentTests {
         }
     }
 
-    private var userPageNames: Set<String> {
-        Set(pages.map(\.fileName)).subtracting(Self.untranslatedPages)
+    /// The pages that must exist in both languages, as paths relative to each language's folder.
+    private var userPages: Set<String> {
+        let translated = pages.filter { !Self.untranslatedPages.contains($0.fileName) }
+        return Set(translated.map { String($0.trimmingPrefix("docs/").trimmingPrefix("zh/")) })
     }
 
     /// Returns the Markdown markers for a page's headings, code fences and table rows.

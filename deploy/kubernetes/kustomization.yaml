@@ -1,6 +1,6 @@
 # Three nodes behind one Service. Bring your own Redis (docs/redis.md), and edit wxkeeper.yaml. No image is published:
-# build it (docs/install.md), push it to your registry, and set newName below. Put the AppSecret into a file named
-# appsecret, then:
+# build it (docs/reference/install.md), push it to your registry, and set newName below. Put the AppSecret into a file
+# named appsecret, then:
 #
 #   kubectl create secret generic wxkeeper --from-literal=cluster-secret="$(openssl rand -hex 32)" \
 #     --from-file=appsecret --from-literal=metrics-key="$(openssl rand -hex 32)" \

@@ -18,7 +18,7 @@ groups:
           description: >-
             All nodes are down, Prometheus cannot reach them, or its key is rejected. Run wxkeeper health --url
             URL.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperNoLeader
         # Require a node's alarm too, because the leader may be unreachable only from Prometheus.
@@ -30,7 +30,7 @@ groups:
         annotations:
           summary: There is no leader
           description: Tokens are still served, but not renewed. Check each node's log.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperNoToken
         # With Redis up but no leader, no node reports app alarms, so use the node with the fewest missing tokens.
@@ -46,7 +46,7 @@ groups:
           description: >-
             Callers get 503. See the console for the cause. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_ttl_seconds{namespace=%q,job=%q} == 0) + 1)" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperTokenExpiring
         # Classic tokens are renewed at half their lifetime, stable ones five minutes before they expire.
@@ -59,7 +59,7 @@ groups:
         annotations:
           summary: 'A token expires in {{ humanizeDuration $value }} and has not been renewed'
           description: Callers will get 503 when it expires. The console shows why renewal is failing.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperCredentialsRejected
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="credentials-rejected"}) > 0
@@ -70,7 +70,7 @@ groups:
           description: >-
             Correct the configuration on every node and reload. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_errcode{namespace=%q,job=%q} > 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} ({{ .Value }}) {{ end }}
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperRedisUnreachable
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-unreachable"}) > 0
@@ -81,7 +81,7 @@ groups:
           description: >-
             Classic tokens cannot be renewed until Redis is back, and a node that restarts loses them. All other tokens
             and the tickets are still renewed.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperRedisRejecting
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-rejecting"}) > 0
@@ -90,7 +90,7 @@ groups:
         annotations:
           summary: 'Nodes that get errors from Redis: {{ $value }}'
           description: Redis may be full or read-only, or the user may lack a permission. See the console for details.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperRedisForeignData
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-foreign-data"}) > 0
@@ -100,7 +100,7 @@ groups:
           description: >-
             Check that all nodes with this cluster.name have the same cluster.secret. If they do, change the
             Redis password.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperSecretRotation
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="secret-rotation"}) > 0
@@ -108,7 +108,7 @@ groups:
         annotations:
           summary: The rotation of cluster.secret cannot proceed
           description: A node lacks the new secret or cannot re-encrypt its data. See the console for details.
-          runbook: docs/operating.md#the-cluster-secret
+          runbook: docs/reference/operating.md#the-cluster-secret
 
       - alert: WxkeeperLateWrite
         expr: sum by (namespace, job) (increase(wxkeeper_late_writes_total[15m])) > 0
@@ -116,7 +116,7 @@ groups:
         annotations:
           summary: A token arrived too late to be stored
           description: The leader fetches another. Check whether a machine froze or Redis lost data.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperLeaseUnstable
         expr: >-
@@ -128,7 +128,7 @@ groups:
           description: >-
             Redis or the network is slow, or the nodes are short of CPU. wxkeeper history gives the reason for
             each change.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperRenewalFailing
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="renewal-failing"}) > 0
@@ -139,7 +139,7 @@ groups:
           description: >-
             The leader keeps retrying. Affected, with their errcodes (-1: no response):
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_errcode{namespace=%q,job=%q} != 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} ({{ .Value }}) {{ end }}
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperExternalRotation
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="external-rotation"}) > 0
@@ -150,7 +150,7 @@ groups:
             Another program is probably fetching tokens. Switch it to wxkeeper, and check that all nodes have the
             same cluster.redis. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_external_rotations{namespace=%q,job=%q} > 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperNodeMissing
         # One alert per member, so that the absences in a rolling restart do not add up.
@@ -160,7 +160,7 @@ groups:
         annotations:
           summary: 'Node {{ $labels.member }} is stopped or lost'
           description: Start it, or check its connection to Redis. If it is retired, run wxkeeper node remove.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperNodeCrashing
         # The leader reports this, and may be down during a scrape.
@@ -169,7 +169,7 @@ groups:
         annotations:
           summary: Nodes keep crashing
           description: wxkeeper node list shows which. Read their logs, and check their memory limits.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperNodeNotReady
         expr: wxkeeper_ready == 0
@@ -178,7 +178,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} is not ready'
           description: The load balancer is not sending it traffic. See the node's console for the cause.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperAppsDiffer
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="apps-differ"}) > 0
@@ -187,7 +187,7 @@ groups:
         annotations:
           summary: The nodes have different apps
           description: The console shows the node and the app. Make the configurations match, then reload.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperClientsDiffer
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="clients-differ"}) > 0
@@ -197,7 +197,7 @@ groups:
           summary: The nodes have different clients
           description: >-
             A removed key stays valid as long as any node lists it. The console shows the node and the client.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperReloadFailed
         expr: wxkeeper_alarms{kind="reload-failed"} > 0
@@ -205,7 +205,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} rejected its new configuration'
           description: It is using the previous one and may fail to restart. Fix the errors in its log, then reload.
-          runbook: docs/operating.md#a-reload-failed
+          runbook: docs/reference/operating.md#a-reload-failed
 
       - alert: WxkeeperWebhookFailing
         expr: wxkeeper_alarms{kind="webhook-failing"} > 0
@@ -214,7 +214,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot deliver its alarms'
           description: Its console shows the webhook's response. Fix the cause, then run wxkeeper alarm test.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperDuplicateNodeName
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="duplicate-node-name"}) > 0
@@ -223,7 +223,7 @@ groups:
         annotations:
           summary: Two nodes have the same name
           description: Give each node its own node.id.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperCertificateExpiring
         expr: wxkeeper_alarms{kind="certificate-expiring"} > 0
@@ -232,7 +232,7 @@ groups:
         annotations:
           summary: 'A certificate of the node at {{ $labels.instance }} expires within 14 days'
           description: The console shows which one. Replace its files, and the node reloads them automatically.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperCertificateExpired
         expr: wxkeeper_alarms{kind="certificate-expired"} > 0
@@ -240,7 +240,7 @@ groups:
         annotations:
           summary: 'A certificate of the node at {{ $labels.instance }} has expired'
           description: The console shows which one. Replace its files, and the node reloads them automatically.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperCertificateUnusable
         expr: wxkeeper_alarms{kind="certificate-unusable"} > 0
@@ -249,7 +249,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot use its certificate files'
           description: It is using the previous certificate and would fail to restart. See the console for the cause.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperAddressRejected
         expr: wxkeeper_alarms{kind="address-rejected"} > 0
@@ -258,7 +258,7 @@ groups:
         annotations:
           summary: 'WeChat is rejecting gateway calls from {{ $labels.instance }}'
           description: That node's console shows the address and where to allow it.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperStateFile
         expr: wxkeeper_alarms{kind="state-file"} > 0
@@ -267,7 +267,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot use its state file'
           description: Check the disk and the permissions of node.state.
-          runbook: docs/operating.md#alarms
+          runbook: docs/reference/operating.md#alarms
 
       - alert: WxkeeperQuotaExceeded
         # A single burst over a per-minute limit raises the alarm for less than a minute.
@@ -277,7 +277,7 @@ groups:
         annotations:
           summary: 'Paths that exceeded a WeChat quota or rate limit: {{ $value }}'
           description: The console shows the app, the path and the busiest clients. Stop or rate-limit them.
-          runbook: docs/calls.md#who-used-the-quota-up
+          runbook: docs/reference/calls.md#who-used-the-quota-up
 
       - alert: WxkeeperRequestsFailing
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="requests-failing"}) > 0
@@ -285,7 +285,7 @@ groups:
         annotations:
           summary: Most of a program's requests have failed for five minutes
           description: The console and wxkeeper status show the program, the cause and what to do.
-          runbook: docs/operating.md#requests-are-failing
+          runbook: docs/reference/operating.md#requests-are-failing
 
       - alert: WxkeeperCallLogFailing
         expr: wxkeeper_alarms{kind="call-log-failing"} > 0
@@ -294,7 +294,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot record its calls'
           description: Calls are served, but missing from the call log and usage. See the console for the cause.
-          runbook: docs/calls.md#where-it-is-kept
+          runbook: docs/reference/calls.md#where-it-is-kept
 
       - alert: WxkeeperSubscriberBlocked
         expr: max by (namespace, job) (wxkeeper_alarms{kind="subscriber-blocked"}) > 0
@@ -302,7 +302,7 @@ groups:
         annotations:
           summary: 'Subscribers that get no events because of node.subscriber-networks: {{ $value }}'
           description: Allow their addresses and reload, or remove them.
-          runbook: docs/callbacks.md#when-something-is-wrong
+          runbook: docs/reference/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperEventsWaiting
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="events-waiting"}) > 0
@@ -310,7 +310,7 @@ groups:
         annotations:
           summary: 'Subscribers whose events have waited five minutes: {{ $value }}'
           description: The console lists them with their last error.
-          runbook: docs/callbacks.md#when-something-is-wrong
+          runbook: docs/reference/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperEventsLost
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="events-lost"}) > 0
@@ -318,7 +318,7 @@ groups:
         annotations:
           summary: 'Subscribers that have lost events in the last hour: {{ $value }}'
           description: A node reached node.inbox-size, or the events had waited three days.
-          runbook: docs/callbacks.md#when-something-is-wrong
+          runbook: docs/reference/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperInboxFilling
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="inbox-filling"}) > 0
@@ -326,7 +326,7 @@ groups:
         annotations:
           summary: 'Space for pending events is running out'
           description: A node has used half of node.inbox-size, or a pull subscriber's queue in Redis is full.
-          runbook: docs/callbacks.md#when-something-is-wrong
+          runbook: docs/reference/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperInboxFailing
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="inbox-failing"}) > 0
@@ -335,4 +335,4 @@ groups:
         annotations:
           summary: 'Nodes that cannot store or queue events: {{ $value }}'
           description: The console shows whether the disk or Redis is at fault.
-          runbook: docs/callbacks.md#when-something-is-wrong
+          runbook: docs/reference/callbacks.md#when-something-is-wrong

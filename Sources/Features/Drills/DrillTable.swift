@@ -4,7 +4,7 @@ package import Localization
 ///
 /// Column widths depend only on the headings, so that each row can be printed as soon as its drill ends.
 package struct DrillTable: Sendable {
-    /// The figures, which `docs/drill.md` explains.
+    /// The figures, which `docs/reference/drill.md` explains.
     package enum Column: Sendable {
         case runs, reads, rate, failed, slowestRead, deadToken
         case calls, noResponse, twice

@@ -11,7 +11,7 @@ struct DrillCommand: AsyncParsableCommand {
         abstract: "Run failure drills on temporary clusters under load.",
         discussion: """
             Each run takes about 15 seconds, except for the 'storm' drill. Exits with status 1 if a guarantee is \
-            violated. See docs/drill.md.
+            violated. See docs/reference/drill.md.
             """
     )
 

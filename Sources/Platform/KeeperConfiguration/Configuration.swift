@@ -2,7 +2,7 @@ package import KeeperCore
 
 /// The complete configuration for one node.
 ///
-/// See `docs/keys.md` for the keys.
+/// See `docs/reference/keys.md` for the keys.
 ///
 /// The `Settings` directory has the plain values that other modules use. The `Sections` directory reads each of them
 /// from the file and the environment, using the helpers in `Reading`. `Callbacks` has both for that feature.

@@ -121,7 +121,7 @@ import WeChatSimulator
         #expect(broken.output.contains("seed "))
     }
 
-    @Test(arguments: ["docs/drill.md", "docs/zh/drill.md"])
+    @Test(arguments: ["docs/reference/drill.md", "docs/zh/reference/drill.md"])
     func everyDrillIsDocumented(page: String) throws {
         let text = try readFile("\(repositoryPath)/\(page)")
         let names = Drill.all.map(\.name) + [StormDrill.name]

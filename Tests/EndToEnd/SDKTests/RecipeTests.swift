@@ -26,7 +26,7 @@ struct RecipeTests {
 
     @Test(.enabled("needs user, network and mount namespaces, which this machine forbids") { await hasNamespaces() })
     func unmodifiedSDKsWorkWithAHostsEntryAndAPrivateCA() async throws {
-        let page = try readFile(repositoryPath + "/docs/hosts.md")
+        let page = try readFile(repositoryPath + "/docs/guides/hosts.md")
         let commands = codeBlocks("sh", in: page)
         try #require(commands.count == 2)
         let settings = try #require(codeBlocks("yaml", in: page).first)
@@ -57,8 +57,8 @@ struct RecipeTests {
 
     /// Only the English guide's commands are executed, so the Chinese guide must match.
     @Test func theChineseHostsGuideHasTheSameCommands() throws {
-        let english = try readFile(repositoryPath + "/docs/hosts.md")
-        let chinese = try readFile(repositoryPath + "/docs/zh/hosts.md")
+        let english = try readFile(repositoryPath + "/docs/guides/hosts.md")
+        let chinese = try readFile(repositoryPath + "/docs/zh/guides/hosts.md")
         for language in ["sh", "yaml", "text"] {
             #expect(codeBlocks(language, in: chinese) == codeBlocks(language, in: english))
         }

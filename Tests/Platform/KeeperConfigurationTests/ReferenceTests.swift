@@ -16,7 +16,7 @@ import Testing
             return !isSection && !documented.contains(key)
         }
 
-        #expect(undocumented.isEmpty, "add these to docs/keys.md")
+        #expect(undocumented.isEmpty, "add these to docs/reference/keys.md")
     }
 
     @Test func `every key in the reference is supported`() throws {
@@ -27,7 +27,7 @@ import Testing
 
     @Test(arguments: ["docs", "docs/zh"], ["admin", "callbacks", "configuration", "gateway", "install", "operating"])
     func `the examples are valid apart from their missing secrets`(folder: String, page: String) throws {
-        let blocks = try readFile("\(repositoryPath)/\(folder)/\(page).md").split(separator: "```")
+        let blocks = try readFile("\(repositoryPath)/\(folder)/reference/\(page).md").split(separator: "```")
 
         for block in blocks where block.hasPrefix("yaml\n") {
             let example = String(block.trimmingPrefix("yaml\n"))

@@ -66,9 +66,9 @@ func yaml(setting keyPath: String, to value: String) -> String {
     return yaml
 }
 
-/// The keys and variables in the first column of the tables in `docs/keys.md`.
+/// The keys and variables in the first column of the tables in `docs/reference/keys.md`.
 func documentedKeys() throws -> [String] {
-    let lines = try readFile(repositoryPath + "/docs/keys.md").split(separator: "\n")
+    let lines = try readFile(repositoryPath + "/docs/reference/keys.md").split(separator: "\n")
     let rows = lines.filter { $0.hasPrefix("| `") }
     return rows.map { String($0.split(separator: "`")[1]) }
 }

@@ -2,7 +2,7 @@
 """Measures callbacks on one node, alone and with Redis: callbacks.py PROGRAM
 
 It plays WeChat and a subscriber that replies, and needs redis-server and python3-cryptography. A run takes about five
-minutes, and exits with 1 if a push or a read fails. docs/performance.md explains the figures.
+minutes, and exits with 1 if a push or a read fails. docs/internals/performance.md explains the figures.
 """
 
 import asyncio

@@ -102,7 +102,10 @@ extension Message {
             code: "no-subscribers",
             severity: .info,
             summary: Localized(en: "\(app) has no subscribers", zh: "\(app) 没有订阅方"),
-            advice: Localized(en: "add one as described in docs/callbacks.md", zh: "请参照 docs/zh/callbacks.md 添加")
+            advice: Localized(
+                en: "add one as described in docs/reference/callbacks.md",
+                zh: "请参照 docs/zh/reference/callbacks.md 添加"
+            )
         )
     }
 

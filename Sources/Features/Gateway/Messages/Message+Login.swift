@@ -67,11 +67,11 @@ extension Message {
                     follow the redirect; to have wxkeeper forward these calls instead, give a client the \(permission) \
                     permission, add this address to its "from" list, and list any load balancer in \
                     node.trusted-proxies. A request that passes through two proxies may still be redirected (see \
-                    docs/gateway.md#login)
+                    docs/reference/gateway.md#login)
                     """,
                 zh: """
                     请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 \(permission) 权限并把该地址加入它的 from，\
-                    负载均衡要加入 node.trusted-proxies。经过两层代理的请求仍可能被重定向，详见 docs/zh/gateway.md
+                    负载均衡要加入 node.trusted-proxies。经过两层代理的请求仍可能被重定向，详见 docs/zh/reference/gateway.md
                     """
             )
         )

@@ -3,7 +3,7 @@ import Localization
 import WeChatSimulator
 
 extension Drill {
-    /// All drills, in the same order as in docs/drill.md.
+    /// All drills, in the same order as in docs/reference/drill.md.
     package static let all: [Drill] = [
         stopLeader, stepDown, killLeader, loseLeader, killLeaderInCall, pauseLeader, cutLeader, cutLeaderFromWeChat,
         redisDown, redisOutage, redisEmpty, redisRestore, redisFailover, wechatDown, stampede, rollingRestart,

@@ -2,7 +2,7 @@ import CurlClient
 
 /// A message sent through the gateway during a drill, with its reported and actual outcome.
 struct GatewayCall {
-    /// The outcome as seen by the caller (see the error table in `docs/gateway.md`).
+    /// The outcome as seen by the caller (see the error table in `docs/reference/gateway.md`).
     enum Outcome: CaseIterable {
         case succeeded
         /// A node or the balancer rejected the call before sending it, so it is safe to retry.

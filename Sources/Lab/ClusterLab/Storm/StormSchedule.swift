@@ -3,7 +3,8 @@ import KeeperCore
 /// Generates a deterministic, endless series of fault rounds from a seed.
 ///
 /// A round has one Redis fault and one or two node faults, which overlap randomly and are all repaired before the round
-/// ends. Subscribers can stay down for several rounds. docs/drill.md explains which faults are never combined, and why.
+/// ends. Subscribers can stay down for several rounds. docs/reference/drill.md explains which faults are never
+/// combined, and why.
 package struct StormSchedule: Sendable {
     package struct Step: Equatable, Sendable {
         /// The time since the start of the round, not counting how long the earlier steps take.

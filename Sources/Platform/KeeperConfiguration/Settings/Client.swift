@@ -5,7 +5,7 @@ package import KeeperCore
 package struct Client: Sendable, Equatable {
     /// The values of the `can` setting.
     ///
-    /// See `docs/keys.md` for what each one allows.
+    /// See `docs/reference/keys.md` for what each one allows.
     package enum Permission: String, Sendable, CaseIterable {
         case read, refresh, login, call, listen, observe, operate
         /// Implies all other permissions and all apps, since an admin could grant them to itself.

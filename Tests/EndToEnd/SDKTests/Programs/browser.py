@@ -27,7 +27,7 @@ SEND_PATH = "/cgi-bin/message/custom/send"
 DOCUMENT_POSITION_FOLLOWING = 4
 TIMEOUT_MS = 60_000
 PHONE = {"width": 390, "height": 664}  # What Safari's toolbars leave of an iPhone 14's screen.
-REFERENCE = Path(__file__).parents[4] / "docs/keys.md"
+REFERENCE = Path(__file__).parents[4] / "docs/reference/keys.md"
 # These settings are part of the request's path, or are allowed only in the configuration file.
 NOT_IN_REQUEST_BODIES = {
     "apps[].appid",

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs the steps in docs/hosts.md. RecipeTests extracts the code blocks into the current directory first.
+# Runs the steps in docs/guides/hosts.md. RecipeTests extracts the code blocks into the current directory first.
 # It must run in its own network and mount namespaces.
 set -eu
 programs=$(dirname "$0")

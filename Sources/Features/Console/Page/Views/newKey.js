@@ -1,4 +1,5 @@
-// Shows a new key once, with code snippets that use it. They follow docs/gateway.md and docs/sdk.md.
+// Shows a new key once, with code snippets that use it. They follow docs/reference/gateway.md and
+// docs/reference/sdk.md.
 
 import { closeButton, dialog, pendingNotice, showDialog } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -166,8 +167,8 @@ function hookSnippets({ url, key, appid }) {
 
 function hookSnippet(language, file, lines) {
   const note = t(
-    `Copy the class from docs/examples/${file}. docs/sdk.md shows how to hook it into each SDK.`,
-    `需要复制 docs/examples/${file}。接入各 SDK 的方法见 docs/zh/sdk.md。`,
+    `Copy the class from docs/examples/${file}. docs/reference/sdk.md shows how to hook it into each SDK.`,
+    `需要复制 docs/examples/${file}。接入各 SDK 的方法见 docs/zh/reference/sdk.md。`,
   );
   return { name: t(`${language}: get the token`, `${language}：获取 token`), lines, note };
 }
