@@ -97,6 +97,13 @@ struct LiveDrillTests {
         #expect(finish(leader: nil).text(in: .english).contains("no leader at the end"))
     }
 
+    @Test mutating func aLaggingNodeDoesNotUndoTheLastRenewal() {
+        see(leader: "a", epoch: 1, at: end)
+        see(leader: "a", epoch: 1, leaseLeftMs: 2000, at: end)
+
+        #expect(finish(leader: nil).hasPassed)
+    }
+
     @Test mutating func theDrillFailsIfTheFinalStatusIsUnknown() {
         see(leader: "a", epoch: 1, at: end)
 

@@ -35,7 +35,8 @@ struct LeaseTracker {
         let leaseLeft = Duration.milliseconds(readiness.leaseLeftMs ?? 0)
         epoch = readiness.epoch
         longestLease = max(longestLease, leaseLeft)
-        lastRenewal = time + leaseLeft - longestLease
+        let timeSinceRenewal = longestLease - leaseLeft
+        lastRenewal = max(lastRenewal, time - timeSinceRenewal)
         return note
     }
 }
