@@ -30,10 +30,10 @@ package struct DrillTable: Sendable {
 
     /// Returns a drill's row, followed by a line for each violation.
     ///
-    /// A figure that is missing or nil is shown as a dash.
-    package func row(_ name: String, figures: [Column: String?], violations: [Localized]) -> String {
+    /// A missing figure is shown as a dash.
+    package func row(_ name: String, figures: [Column: String], violations: [Localized]) -> String {
         let result = violations.isEmpty ? Localized(en: "ok", zh: "通过") : Localized(en: "FAILED", zh: "未通过")
-        let row = line(name, result: result) { figures[$0, default: nil] ?? "-" }
+        let row = line(name, result: result) { figures[$0] ?? "-" }
         return ([row] + violations.map { $0.text(in: language) }).joined(separator: "\n    ")
     }
 

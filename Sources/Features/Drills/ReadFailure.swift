@@ -32,7 +32,7 @@ package enum ReadFailure: Sendable {
         case .rejected(let node, let status, _):
             Localized(en: "node \(node) returned HTTP \(status)", zh: "节点 \(node) 返回 HTTP \(status)")
         case .noConnection:
-            Localized(en: "no connection could be made", zh: "无法建立连接")
+            Localized(en: "the connection failed", zh: "无法建立连接")
         case .connectionClosed:
             Localized(en: "the connection closed without a response", zh: "没有收到响应，连接就断开了")
         case .timedOut:
@@ -69,8 +69,8 @@ package enum ReadFailure: Sendable {
         case .noConnection, .connectionClosed:
             Localized(
                 en: """
-                    the load balancer was down, or the URL leads straight to a node that was. Use a redundant HTTP \
-                    (not TCP) load balancer, \(Self.checkAndRetry)
+                    either the load balancer was down, or the URL points directly at a stopped node. Use a redundant \
+                    HTTP (not TCP) load balancer, \(Self.checkAndRetry)
                     """,
                 zh: "可能是负载均衡自身故障，也可能是请求直接连到了已停止的节点。请使用有冗余的七层（HTTP）负载均衡，\(Self.checkAndRetry)"
             )

@@ -15,13 +15,13 @@ enum DrillPhrase {
         let list = obstacles.map { "\n  - " + $0.translated }.joined()
         return Localized(
             en: "The drill did not start, because it needs a healthy cluster:\(verbatim: list)\nSee `wxkeeper status`.",
-            zh: "集群状态不满足要求，演练未开始：\(verbatim: list)\n详见 wxkeeper status。"
+            zh: "集群状态不满足要求，演练未开始：\(verbatim: list)\n详见 `wxkeeper status`。"
         )
     }
 
     static let nothingToRead = Localized(
         en: "none of this key's apps has a token to read; check `wxkeeper status` and the client's apps",
-        zh: "该密钥能访问的应用都没有可读取的 token，请查看 wxkeeper status，并核对客户端的 apps"
+        zh: "该密钥能访问的应用都没有可读取的 token，请查看 `wxkeeper status`，并核对客户端的 apps"
     )
 
     static func forwardingWorks(from count: Int, of total: Int) -> Localized {
@@ -35,15 +35,16 @@ enum DrillPhrase {
 
     static func reading(perSecond rate: Int, appCount: Int) -> Localized {
         Localized(
-            en:
-                "Reading \(rate) tokens a second (apps: \(appCount)), on keep-alive and new connections, without retries.",
+            en: """
+                Reading \(rate) tokens a second (apps: \(appCount)), on keep-alive and new connections, without retries.
+                """,
             zh: "每秒读取 \(rate) 次 token（\(appCount) 个应用），长连接和短连接各半，失败不重试。"
         )
     }
 
     static func watching(for length: Duration) -> Localized {
         Localized(
-            en: "Watching for \(length). Cause your fault now, and press Ctrl-C to finish early.",
+            en: "Watching for \(length). Inject the fault now. Press Ctrl-C to finish early.",
             zh: "将观测 \(length)，现在可以制造故障了。按 Ctrl-C 可提前结束。"
         )
     }
@@ -63,5 +64,5 @@ enum DrillPhrase {
         Localized(en: "the step-down failed: \(verbatim: reason)", zh: "切换 leader 失败：\(verbatim: reason)")
     }
 
-    static let interrupted = Localized(en: "the drill was interrupted before it finished", zh: "演练被中断，没有做完")
+    static let interrupted = Localized(en: "the drill was interrupted before it finished", zh: "演练已中断")
 }

@@ -59,7 +59,7 @@ struct DrillTarget {
         self.reads = reads
     }
 
-    /// Has each node that the URL leads to ping all the others.
+    /// Asks each node behind the URL to ping the other nodes.
     ///
     /// This comes before the step-down, which could otherwise elect a leader that no report can reach.
     private static func checkForwarding(at remote: RemoteOptions, nodeCount: Int) async throws {

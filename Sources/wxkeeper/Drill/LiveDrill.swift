@@ -60,7 +60,7 @@ final class LiveDrill: Sendable {
             await readDuringFault()
 
             let end = now
-            await wait(for: Self.confirmationTimeout) { $0.isConfirmed(since: end) }
+            await wait(for: Self.confirmationTimeout, orUntil: { $0.isConfirmed(since: end) })
             group.cancelAll()
             return end
         }
@@ -76,8 +76,11 @@ final class LiveDrill: Sendable {
                 let period = Duration.seconds(1) / Self.readsPerSecond
                 await pacer.run(every: period, maxConcurrent: Self.maxConcurrentReads) { await self.read($0) }
             }
-            let isInterrupted = (try? await untilInterrupted { await self.causeOrAwaitFault() }) == nil
-            if isInterrupted, mode == .stepDown {
+            let hasFinished = try? await untilInterrupted {
+                await self.causeOrAwaitFault()
+                return true
+            }
+            if hasFinished != true, mode == .stepDown {
                 record { $0.error = DrillPhrase.interrupted }
             }
             pacer.stop()
@@ -99,7 +102,7 @@ final class LiveDrill: Sendable {
     }
 
     private func stepDown() async {
-        await wait(for: Self.timeBeforeStepDown) { $0.failedReads > 0 }
+        await wait(for: Self.timeBeforeStepDown, orUntil: { $0.failedReads > 0 })
         guard !Task.isCancelled else { return }
         guard recording.withLock({ $0.failedReads == 0 }) else {
             record { $0.error = DrillPhrase.stepDownSkipped }

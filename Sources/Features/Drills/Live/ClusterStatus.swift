@@ -83,7 +83,7 @@ package struct ClusterStatus: Decodable, Sendable {
         var obstacles = nodesMissing.map { node in
             Localized(
                 en: "node \(node.name) is down; start it, or retire it with `wxkeeper node remove`",
-                zh: "节点 \(node.name) 不在线，请启动它；不再使用的话，用 wxkeeper node remove 移除"
+                zh: "节点 \(node.name) 已离线，请重新启动；如已停用，请用 `wxkeeper node remove` 移除"
             )
         }
         for node in nodes where node.wechat != "healthy" {

@@ -14,7 +14,7 @@ package struct LiveRecording: Sendable {
     package private(set) var isRateLimited = false
     /// How long the cluster had no leader after the drill's own step-down, as the old leader measured it.
     package var stepDownGap: Duration?
-    /// Why the drill could not do all that it set out to do.
+    /// Why the step-down was skipped, failed or was interrupted.
     package var error: Localized?
 
     let initialStatus: ClusterStatus
@@ -80,7 +80,7 @@ package struct LiveRecording: Sendable {
         guard status.redis == "reachable" else { return }
         let running = Set(status.nodes.map(\.name))
         for node in runningNodes.subtracting(running).sorted() {
-            note(Localized(en: "node \(node) is listed as down", zh: "节点 \(node) 被标记为不在线"), at: time)
+            note(Localized(en: "node \(node) is down", zh: "节点 \(node) 已离线"), at: time)
         }
         for node in running.subtracting(runningNodes).sorted() {
             note(Localized(en: "node \(node) is up", zh: "节点 \(node) 已上线"), at: time)

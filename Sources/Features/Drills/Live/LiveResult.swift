@@ -33,7 +33,7 @@ package struct LiveResult: Sendable {
 
     /// Judges a recording whose reads ended at `end`.
     ///
-    /// To pass, it must also be confirmed since then.
+    /// The drill passes only if the recording also shows a lease renewal and a status response after that time.
     package init(_ name: String, of recording: LiveRecording, endingAt end: Duration) {
         self.name = name
         self.recording = recording
@@ -46,14 +46,14 @@ package struct LiveResult: Sendable {
     /// The timeline, the table and the verdict.
     package func text(in language: Language) -> String {
         let table = DrillTable([.reads, .failed, .slowestRead, .needless, .takeovers, .newLeader], in: language)
-        let figures: [DrillTable.Column: String?] = [
+        var figures: [DrillTable.Column: String] = [
             .reads: String(recording.reads.count),
             .failed: String(recording.failedReads),
-            .slowestRead: slowestRead?.millisecondsText,
             .needless: String(rotations.count),
             .takeovers: String(recording.lease.takeovers.count),
-            .newLeader: takeoverTime?.millisecondsText,
         ]
+        figures[.slowestRead] = slowestRead?.millisecondsText
+        figures[.newLeader] = takeoverTime?.millisecondsText
 
         var lines = [Localized(en: "Timeline", zh: "时间线").text(in: language)]
         lines += recording.notes.map { $0.line(in: language) }
@@ -105,7 +105,7 @@ package struct LiveResult: Sendable {
             let first = group[0]
             return Localized(
                 en: "unplanned rotations: \(group.count); \(first.reason). See `wxkeeper history \(first.app)`",
-                zh: "计划外刷新了 \(group.count) 次 token：\(first.reason)。详见 wxkeeper history \(first.app)"
+                zh: "计划外刷新了 \(group.count) 次 token：\(first.reason)。详见 `wxkeeper history \(first.app)`"
             )
         }
     }
@@ -114,14 +114,15 @@ package struct LiveResult: Sendable {
         if recording.isConfirmed(since: end) { return nil }
         guard recording.statusSeenAt >= end else {
             return Localized(
-                en:
-                    "/status failed at the end, so the cluster's state is unknown; check the load balancer and the nodes",
+                en: """
+                    /status failed at the end, so the cluster's state is unknown; check the load balancer and the nodes
+                    """,
                 zh: "结束时 /status 请求失败，无法确认集群状态。请检查负载均衡和各节点"
             )
         }
         return Localized(
             en: "there was no leader at the end; check Redis, and run `wxkeeper status`",
-            zh: "结束时没有 leader。请检查 Redis，并执行 wxkeeper status"
+            zh: "结束时没有 leader。请检查 Redis，并执行 `wxkeeper status`"
         )
     }
 

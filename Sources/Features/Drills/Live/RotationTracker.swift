@@ -11,7 +11,7 @@ struct RotationTracker {
         let reason: Localized
     }
 
-    private struct Tokens {
+    private struct SeenTokens {
         var fingerprints: Set<String>
         var newestVersion: UInt64
         var newestExpiry: Duration
@@ -20,15 +20,15 @@ struct RotationTracker {
     /// How far a node's view of a token may be behind the leader's.
     private static let lag = Duration.seconds(2)
 
-    private var tokensByApp: [String: Tokens] = [:]
-    private var reported: [Rotation] = []
+    private var tokensByApp: [String: SeenTokens] = [:]
+    private var rotationsInStatus: [Rotation] = []
 
     /// Returns a note if this token replaces the app's previous one.
     mutating func observe(_ token: ClusterStatus.Credential, at time: Duration) -> Localized? {
         guard let fingerprint = token.fingerprint else { return nil }
         let app = token.appid
         let expiry = time + .seconds(token.secondsLeft ?? 0)
-        var updated = Tokens(fingerprints: [fingerprint], newestVersion: token.version, newestExpiry: expiry)
+        var updated = SeenTokens(fingerprints: [fingerprint], newestVersion: token.version, newestExpiry: expiry)
         guard let known = tokensByApp[app] else {
             tokensByApp[app] = updated
             return nil
@@ -46,21 +46,23 @@ struct RotationTracker {
         if cause == .due || hasExpired {
             return Localized(en: "the token of \(app) was renewed as planned", zh: "\(app) 的 token 按计划换新")
         }
-        reported.append(Rotation(app: app, reason: Self.reason(for: cause)))
-        return Localized(en: "the token of \(app) was replaced early", zh: "\(app) 的 token 被提前换掉")
+        rotationsInStatus.append(Rotation(app: app, reason: Self.reason(for: cause)))
+        return Localized(en: "the token of \(app) was replaced early", zh: "\(app) 的 token 被提前刷新")
     }
 
     /// Returns the unplanned rotations, including those that only the reads reveal.
     ///
     /// The status can miss a token if it fails, or always comes from a node that is cut off.
     func unplannedRotations(given reads: [TokenRead]) -> [Rotation] {
-        var rotations = reported
-        for readsOfApp in reads.filter({ $0.start >= Self.lag }).grouped(by: \.app) {
+        var rotations = rotationsInStatus
+        // At first, a lagging node may still serve a token that was replaced before the drill.
+        let laterReads = reads.filter { $0.start >= Self.lag }
+        for readsOfApp in laterReads.grouped(by: \.app) {
             let app = readsOfApp[0].app
-            let readCount = Set(readsOfApp.compactMap(\.tokenHash)).count
-            let knownCount = tokensByApp[app]?.fingerprints.count ?? 1
+            let tokensInReads = Set(readsOfApp.compactMap(\.tokenHash)).count
+            let tokensInStatus = tokensByApp[app]?.fingerprints.count ?? 1
             let unexplained = Rotation(app: app, reason: Self.reason(for: nil))
-            rotations += repeatElement(unexplained, count: max(0, readCount - knownCount))
+            rotations += repeatElement(unexplained, count: max(0, tokensInReads - tokensInStatus))
         }
         return rotations
     }

@@ -78,7 +78,7 @@ extension DrillResult {
 
     /// This drill's row of the table, plus one line for each violation.
     package var tableRow: String {
-        let figures: [DrillTable.Column: String?] = [
+        var figures: [DrillTable.Column: String] = [
             .runs: String(runs.count),
             .reads: String(reads),
             .rate: String(readsPerSecond),
@@ -89,9 +89,9 @@ extension DrillResult {
             .twice: String(repeatedCalls),
             .overlaps: String(overlaps),
             .needless: String(needlessRotations),
-            .newLeader: takeovers.max()?.millisecondsText,
-            .limit: drill.maxTakeover?.millisecondsText,
         ]
+        figures[.newLeader] = takeovers.max()?.millisecondsText
+        figures[.limit] = drill.maxTakeover?.millisecondsText
         return Self.table.row(drill.name, figures: figures, violations: violations)
     }
 }

@@ -116,6 +116,7 @@ package struct RedisCluster: Sendable {
     /// Starts moving the slot to the other shard, without moving any keys yet.
     package func beginMigration() async throws -> Migration {
         let source = try await master()
+        // Slots 0 and 1 never move, so they identify the current masters of the first two shards.
         let masters = [try await master(of: 0, accordingTo: witness), try await master(of: 1, accordingTo: witness)]
         guard let target = masters.compactMap(\.self).first(where: { $0 !== source }) else {
             throw LabError("the other shard has no master")

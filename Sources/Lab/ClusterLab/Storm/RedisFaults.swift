@@ -114,14 +114,14 @@ struct RedisFaults {
     }
 
     private func failOver() async throws -> String {
-        guard let redisCluster = cluster.redisCluster else {
-            try await eventually("Sentinel accepts the failover", every: .milliseconds(500)) {
-                try await cluster.sentinel?.sentinels[0].run("SENTINEL", "FAILOVER", SentinelSet.name) == "OK"
-            }
-            return "SENTINEL FAILOVER"
+        if let redisCluster = cluster.redisCluster {
+            try await redisCluster.failOver()
+            return "CLUSTER FAILOVER"
         }
-        try await redisCluster.failOver()
-        return "CLUSTER FAILOVER"
+        try await eventually("Sentinel accepts the failover", every: .milliseconds(500)) {
+            try await cluster.sentinel?.sentinels[0].run("SENTINEL", "FAILOVER", SentinelSet.name) == "OK"
+        }
+        return "SENTINEL FAILOVER"
     }
 
     private mutating func beginResharding() async throws -> String {
