@@ -26,6 +26,7 @@ package enum CallCategory {
     /// This path is limited to 100 calls a minute per user, rather than per app.
     private static let loginPath = "/sns/jscode2session"
 
+    /// Classifies a call by its errcode, which WeChat and WeCom number differently.
     package init(of call: CallRecord, isWeCom: Bool) {
         guard call.hasFailed else {
             self = .success

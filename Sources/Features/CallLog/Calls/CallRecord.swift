@@ -24,10 +24,6 @@ package struct CallRecord: Hashable, Sendable {
     package var error: String?
     /// The `errmsg` that the caller received for that error.
     package var errorMessage: Localized?
-    /// The number of calls this entry represents.
-    ///
-    /// Always 1, except in summaries.
-    var count = 1
 
     package init(at: Date, client: String, app: String, path: String) {
         // Use the store's millisecond precision, so that a record equals its stored copy.
@@ -57,21 +53,18 @@ package struct CallRecord: Hashable, Sendable {
 
 extension CallRecord {
     private struct GroupKey: Hashable {
-        let key: UsageKey
+        let app: String
+        let path: String
         let cause: FailedCalls.Cause
     }
 
-    /// Groups calls by client, app, path and outcome, and returns the last call of each group with the group's `count`.
+    /// Groups calls by app, path and outcome, and returns the last call of each group.
     ///
     /// Calls without an app are skipped.
     static func summaries(of calls: some Sequence<CallRecord>) -> [CallRecord] {
         var summaries: [GroupKey: CallRecord] = [:]
         for var call in calls where !call.app.isEmpty {
-            let groupKey = GroupKey(
-                key: UsageKey(client: call.client, app: call.app, path: call.path),
-                cause: call.cause
-            )
-            call.count += summaries[groupKey]?.count ?? 0
+            let groupKey = GroupKey(app: call.app, path: call.path, cause: call.cause)
             call.rid = nil
             summaries[groupKey] = call
         }

@@ -10,7 +10,7 @@ enum CallTable {
     private static let maxMessages = 16
     /// A later version may add fields, but a message row will always have fewer than a call row.
     private static let fieldsPerMessage = 2..<fieldsPerCall
-    private static let fieldsPerCall = 12
+    private static let fieldsPerCall = 11
 
     static func rows(for calls: [CallRecord]) -> [[String]] {
         // Rare errors come first, so that many variants of one error cannot displace them.
@@ -36,7 +36,7 @@ enum CallTable {
         let messageIndex = messages.firstIndex { $0 == call.errorMessage }
         return [
             String(call.at.unixMilliseconds), call.node, call.client, call.app, call.path, String(call.status),
-            String(call.errcode), call.rid ?? "", String(call.milliseconds), call.error ?? "", String(call.count),
+            String(call.errcode), call.rid ?? "", String(call.milliseconds), call.error ?? "",
             messageIndex?.description ?? "",
         ]
     }
@@ -44,7 +44,7 @@ enum CallTable {
     private static func call(in row: [String], messages: [Localized]) -> CallRecord? {
         guard row.count >= fieldsPerCall, let time = Int(row[0]) else { return nil }
         guard let status = Int(row[5]), let errcode = Int(row[6]) else { return nil }
-        guard let milliseconds = Int(row[8]), let count = Int(row[10]) else { return nil }
+        guard let milliseconds = Int(row[8]) else { return nil }
 
         var call = CallRecord(at: Date(unixMilliseconds: time), client: row[2], app: row[3], path: row[4])
         call.node = row[1]
@@ -53,8 +53,7 @@ enum CallTable {
         call.rid = row[7].isEmpty ? nil : row[7]
         call.milliseconds = milliseconds
         call.error = row[9].isEmpty ? nil : row[9]
-        call.count = count
-        if let index = Int(row[11]), messages.indices.contains(index) {
+        if let index = Int(row[10]), messages.indices.contains(index) {
             call.errorMessage = messages[index]
         }
         return call

@@ -58,7 +58,8 @@ actor UsageReader {
             do {
                 let page = try await store.usage(day: day.number, cursor: cursor)
                 for row in page.rows {
-                    rows[row.id] = label(of: row, on: day).map { ($0, row.counts) }
+                    guard let label = label(of: row, on: day) else { continue }
+                    rows[row.id] = (label: label, counts: row.counts)
                 }
                 cursor = page.next
             } catch {
@@ -67,7 +68,7 @@ actor UsageReader {
             if cursor == nil { break }
         }
 
-        // On the day of a rotation, a label has one row for each secret.
+        // On the day that `cluster.secret` is rotated, a label has one row for each secret.
         var usage = DayUsage()
         for row in rows.values {
             switch row.label {
