@@ -1219,7 +1219,7 @@ components:
         name: { type: string, description: The app's display name. }
         corpid: { type: string }
         removed: { type: boolean, description: The subscriber is no longer configured but still has a backlog. }
-        problem: { type: string, description: Why the subscriber's client cannot pull events. }
+        problem: { type: string, description: Why the subscriber cannot get its events. }
         backlog: { type: integer }
         set_by: { type: string, description: The admin who chose the destination. }
         set_at: { type: string, format: date-time }

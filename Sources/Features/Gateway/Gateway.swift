@@ -172,15 +172,23 @@ package final class Gateway: Sendable {
     /// Tells the server how to count the request, since the response has HTTP 200 even if it failed.
     private func recordOutcome(of call: CallRecord?, to path: WeChatPath, failure: APIError?, from requester: Requester)
     {
-        // A program with a real token gets two errors in turn. The second has the advice for operators.
-        let ownError = failure?.message == .realToken ? .realTokenAgain(address: requester.address) : failure?.message
+        var ownError = failure?.message
+        // A program that keeps sending a real token gets both errors. Count them as one, with the advice for operators.
+        if ownError == .realToken {
+            ownError = .realTokenAgain(address: requester.address)
+        }
+        let kind: Outcome.Kind =
+            switch path.handling {
+            case .appSecret: .login
+            case .token, .tokenIfNamed, .keyless, .rejected: .call
+            }
         requester.attribution.update { details in
-            details.kind = if case .appSecret = path.handling { .login } else { .call }
+            details.kind = kind
             details.client = call?.client
             details.path = call?.path
             details.error = ownError ?? details.error
             if let call, details.error == nil {
-                details.judge(call, in: requester.directory)
+                details.recordResult(of: call, in: requester.directory)
             }
         }
     }

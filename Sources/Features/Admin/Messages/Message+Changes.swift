@@ -48,7 +48,7 @@ extension Message {
             case .app(let id):
                 Localized(
                     en: "run `wxkeeper app import \(id)` and try again, or edit the file and reload every node",
-                    zh: "请先运行 `wxkeeper app import \(id)` 再重试；也可以修改配置文件，再重新加载所有节点"
+                    zh: "请先执行 `wxkeeper app import \(id)` 再重试；也可以修改配置文件，再重新加载所有节点"
                 )
             case .client:
                 Localized(

@@ -204,6 +204,6 @@ final class Dispatcher: Sendable {
         else { throw .noURL }
         guard let message = keyring.decryptMessage(in: event) else { throw .unreadable }
 
-        _ = try await sender.send(message, eventID: event.id, to: subscriber, of: app)
+        try await sender.send(message, eventID: event.id, to: subscriber, of: app)
     }
 }

@@ -102,10 +102,8 @@ extension Message {
             code: "no-subscribers",
             severity: .info,
             summary: Localized(en: "\(app) has no subscribers", zh: "\(app) 没有订阅方"),
-            advice: Localized(
-                en: "add one as described in docs/reference/callbacks.md",
-                zh: "请参照 docs/zh/reference/callbacks.md 添加"
-            )
+            advice: Localized(en: "add one to its callback.subscribers", zh: "请在它的 callback.subscribers 里添加订阅方")
+                + .howToChange(with: "app subscribe \(app) NAME --to URL")
         )
     }
 

@@ -8,8 +8,8 @@ import KeeperNode
 extension InboxOverview {
     static let lossAlarmDuration = Duration.seconds(3600)
     /// A little more than the minute that one delivery may take.
-    private static let maxHealthyWait = Duration.seconds(65)
-    private static let maxWait = Duration.seconds(300)
+    private static let waitBeforeWarning = Duration.seconds(65)
+    private static let waitBeforeWebhook = Duration.seconds(300)
     private static let failureAlarmDuration = Duration.seconds(300)
     /// Long enough that a restart does not raise an alarm.
     private static let maxDowntime = Duration.seconds(60)
@@ -66,8 +66,8 @@ extension InboxOverview {
         if let oldest = queue.oldest, !subscriber.isBlocked {
             let age = Duration.seconds(now.timeIntervalSince(oldest))
             let failure = recent(queue.lastFailure, at: now)
-            let isDueForWebhook = age >= maxWait || failure == .unreadable
-            if isDueForWebhook || age >= maxHealthyWait {
+            let isDueForWebhook = age >= waitBeforeWebhook || failure == .unreadable
+            if isDueForWebhook || age >= waitBeforeWarning {
                 var alarm = Alarm.eventsWaiting(subscriber.id, count: queue.backlog, age: age, failure)
                 alarm.isConsoleOnly = !isDueForWebhook
                 alarms.append(alarm)

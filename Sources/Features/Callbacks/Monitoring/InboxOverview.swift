@@ -64,8 +64,11 @@ package struct InboxOverview: Sendable {
 
     /// The number of events that exist only on each other node's disk.
     var unqueuedCountsByPeer: [NodeName: Int] {
-        let counts = peers.filter { $0.content.lostAt == nil }.map { ($0.content.node, $0.content.unqueuedCount) }
-        return Dictionary(counts, uniquingKeysWith: +)
+        var counts: [NodeName: Int] = [:]
+        for report in peers.map(\.content) where report.lostAt == nil {
+            counts[report.node, default: 0] += report.unqueuedCount
+        }
+        return counts
     }
 
     /// Whether another node publishes no reports, and so cannot be delivering from Redis.

@@ -39,7 +39,7 @@ package final class CallbackReceiver: Sendable {
     /// The metric's label values.
     ///
     /// `CallbackRejection` supplies the rest.
-    private enum Label: String, CaseIterable {
+    private enum MetricLabel: String, CaseIterable {
         case checked, accepted, duplicate, busy
         case unanswered = "no-reply"
     }
@@ -72,7 +72,7 @@ package final class CallbackReceiver: Sendable {
         waitingSlots = Slots(budget.waitingPushes)
         unverifiedWaitingSlots = Slots(budget.waitingPushes)
         // Initialize the counts to zero so that Prometheus's `increase` sees the first occurrence of each outcome.
-        let labels = Label.allCases.map(\.rawValue) + CallbackRejection.allCases.map(\.rawValue)
+        let labels = MetricLabel.allCases.map(\.rawValue) + CallbackRejection.allCases.map(\.rawValue)
         currentCounts = Mutex(Dictionary(uniqueKeysWithValues: labels.map { ($0, 0) }))
     }
 
@@ -89,7 +89,7 @@ package final class CallbackReceiver: Sendable {
         let app = requester.directory.app(id: appid)
         do throws(CallbackRejection) {
             let response = try Self.verifier(for: app).response(toCheck: query)
-            count(Label.checked)
+            count(MetricLabel.checked)
             logThrottled(.callbackURLChecked, about: app, from: requester)
             return Self.text(response)
         } catch {
@@ -146,6 +146,7 @@ package final class CallbackReceiver: Sendable {
         } catch {
             return rejectPush(request, because: error, app: app, from: requester)
         }
+        // From here on, `busyError` counts the push as verified.
         requester.attribution.record(app: app)
 
         let copySlot = try await takeSlot(of: copySlots, as: signature, waitingIn: waitingSlots, requester)
@@ -168,16 +169,16 @@ package final class CallbackReceiver: Sendable {
     ) async throws(APIError) -> Response {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
-            count(Label.accepted)
+            count(MetricLabel.accepted)
             recordPush(for: push.app.id.rawValue, isVerified: true, failure: nil)
             return Self.response(with: reply, to: push)
         case .duplicate:
-            count(Label.duplicate)
+            count(MetricLabel.duplicate)
             return Self.response(with: .nothing, to: push)
         case .reusedSignature:
             return rejectPush(request, because: .reusedSignature, app: push.app, from: requester)
         case .unanswered:
-            count(Label.unanswered)
+            count(MetricLabel.unanswered)
             try? await Task.sleep(until: start + Self.errorDelay)
             throw APIError(.serviceUnavailable, .callbackGotNoReply)
         }
@@ -237,7 +238,7 @@ package final class CallbackReceiver: Sendable {
     }
 
     private func busyError(for requester: Requester) -> APIError {
-        count(Label.busy)
+        count(MetricLabel.busy)
         let verifiedApp = requester.attribution.details.app
         recordPush(for: verifiedApp?.rawValue, isVerified: verifiedApp != nil, failure: .callbacksBusy)
         logThrottled(.callbacksBusy, about: nil, from: requester)
@@ -258,6 +259,7 @@ package final class CallbackReceiver: Sendable {
     ) -> Response {
         // Scanners routinely send malformed requests.
         if rejection != .malformed {
+            // The verifier checks the signature before it rejects a push for any other reason.
             recordPush(for: app.id.rawValue, isVerified: rejection != .wrongSignature, failure: rejection.message)
         }
         return reject(request, because: rejection, app: app, from: requester)

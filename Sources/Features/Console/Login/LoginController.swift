@@ -23,10 +23,12 @@ struct LoginController: Sendable {
         }
         try context.requester.accept(as: holder)
         try holder.client.require(.observe)
+        // Every login is logged, so apply the one rate limit that all clients have by default.
         try limiter.admit(holder.client, .reports)
         let id = holder.client.id
         log.audit(.loggedIn(client: id), client: id, from: context.requester.address)
 
+        // Browsers send a cookie to every port of the host, so bind it to a value that only the console has.
         let proof = Crypto.randomBytes(16).hex
         let cookie = sessions.issue(to: holder, proof: proof, at: Date.now.unixSeconds)
         var response = Response(json: ["client": id, "proof": proof])

@@ -43,8 +43,11 @@ package struct HistoryDocument: Codable, Sendable {
     }
 
     init(_ history: History, in language: Language, forOperator: Bool, appName: (CredentialID) -> String?) {
-        terms = history.terms.map { Entry($0, in: language, forOperator: forOperator, appName: appName) }
-        rotations = history.rotations.map { Entry($0, in: language, forOperator: forOperator, appName: appName) }
-        changes = history.changes.map { Entry($0, in: language, forOperator: forOperator, appName: appName) }
+        func describe(_ entry: HistoryEntry) -> Entry {
+            Entry(entry, in: language, forOperator: forOperator, appName: appName)
+        }
+        terms = history.terms.map(describe)
+        rotations = history.rotations.map(describe)
+        changes = history.changes.map(describe)
     }
 }

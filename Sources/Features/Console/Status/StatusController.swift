@@ -51,14 +51,9 @@ struct StatusController: Sendable {
             throw APIError(.serviceUnavailable, .historyUnreadable(cause: error.message))
         }
         return await renderQueue.render(in: slot) {
-            Response(
-                json: HistoryDocument(
-                    history,
-                    in: request.language,
-                    forOperator: isOperator,
-                    appName: directory.appName
-                )
-            )
+            let language = request.language
+            let document = HistoryDocument(history, in: language, forOperator: isOperator, appName: directory.appName)
+            return Response(json: document)
         }
     }
 }

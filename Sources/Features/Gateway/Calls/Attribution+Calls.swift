@@ -11,13 +11,13 @@ extension Attribution.Details {
     private static let wrongSecretErrcodes = [40_001, 40_125]
 
     /// Records whether a call that WeChat responded to counts as served or failed.
-    mutating func judge(_ call: CallRecord, in directory: Directory) {
+    mutating func recordResult(of call: CallRecord, in directory: Directory) {
         let isWeCom = directory.app(id: call.app)?.tokenType == .wecom
         switch CallCategory(of: call, isWeCom: isWeCom) {
         case .success, .userError:
             break
         case .quotaExceeded where app != nil, .rateLimited where app != nil:
-            // The alarm about the quota names the client that used it up, which is often not the one that fails.
+            // Do not count it. The quota alarm names the client that used up the quota, which is often another one.
             kind = nil
         case .failure where kind == .login && Self.wrongSecretErrcodes.contains(call.errcode):
             error = .wrongSecret(appid: call.app)

@@ -49,20 +49,19 @@ extension Message {
             en: "the pass cannot be verified: it is malformed, or its key or the cluster secret has changed",
             zh: "通行证校验失败：内容不完整，或者客户端密钥、集群密钥已更换"
         ),
-        advice: Localized(
-            en: "fetch a new access_token with a valid key that has the call permission",
-            zh: "请用有 call 权限的有效密钥重新获取 access_token"
-        )
+        advice: fetchNewPass
     )
 
     package static let expiredPass = Message(
         code: "gateway.expired-pass",
         severity: .info,
         summary: Localized(en: "the pass has expired, or its key is no longer valid", zh: "通行证已过期，或对应的密钥已失效"),
-        advice: Localized(
-            en: "fetch a new access_token with a valid key that has the call permission",
-            zh: "请用有 call 权限的有效密钥重新获取 access_token"
-        )
+        advice: fetchNewPass
+    )
+
+    private static let fetchNewPass = Localized(
+        en: "fetch a new access_token with a valid key that has the call permission",
+        zh: "请用有 call 权限的有效密钥重新获取 access_token"
     )
 
     package static func basicAuthenticationRejected(client: String) -> Message {

@@ -102,7 +102,7 @@ extension Message {
             ),
             advice: Localized(
                 en: "run `wxkeeper app set-secret \(app)`, or set its secret in the configuration file",
-                zh: "请运行 `wxkeeper app set-secret \(app)`，或在配置文件里填写它的 secret"
+                zh: "请执行 `wxkeeper app set-secret \(app)`，或在配置文件里填写它的 secret"
             )
         )
     }

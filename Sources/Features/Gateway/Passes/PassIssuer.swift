@@ -27,7 +27,7 @@ package final class PassIssuer: Sendable {
     ///
     /// We do not know when the node joined its cluster, so each restart accepts the former key for one more lifetime.
     private let formerKeyCutoff = PassIssuer.now + lifetimeSeconds
-    private let lastExpiry = Mutex<Int?>(nil)
+    private let latestIssuedExpiry = Mutex<Int?>(nil)
 
     /// Creates an issuer.
     ///
@@ -40,11 +40,11 @@ package final class PassIssuer: Sendable {
     private static var now: Int { Date.now.unixSeconds }
 
     /// When the last pass that this process has issued expires, in Unix seconds, or nil if it has issued none.
-    package var latestExpiry: Int? { lastExpiry.withLock { $0 } }
+    package var latestExpiry: Int? { latestIssuedExpiry.withLock { $0 } }
 
     package func issue(for app: App, to holder: Directory.KeyHolder) -> String {
         let pass = Pass(app: app.id.rawValue, client: holder.client.id, expiry: Self.now + Self.lifetimeSeconds)
-        lastExpiry.withLock { $0 = pass.expiry }
+        latestIssuedExpiry.withLock { $0 = pass.expiry }
         return Self.sign(pass, clientKey: holder.key, app: app, with: keyring)
     }
 
