@@ -47,7 +47,7 @@ struct NodeCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "remove",
             abstract: Localized(
-                en: "Remove a stopped or lost node, and end its alarm.",
+                en: "Remove a stopped or lost node, and clear its alarm.",
                 zh: "移除已停止或失联的节点，并解除相应的告警。"
             ).translated
         )

@@ -454,7 +454,7 @@ def adds_an_app_for_callbacks_only(operator):
     operator.press("Add app", "添加应用")
     operator.enter({"kind": "wecom", "appid": "hr", "corpid": "ww1", "api": "none"})
     operator.confirm()
-    operator.expect_text("#tokens", "needs none")
+    operator.expect_text("#tokens", "No token is needed")
     operator.press("Set keys", "设置密钥")
     operator.enter({"token": "aToken", "aes-key": "k" * 43})
     operator.confirm()

@@ -71,12 +71,12 @@ function expandButton(problems) {
     scrollTo(0, 0);
   }
   const count = problems.length;
-  const invitation = count > 1
+  const expandLabel = count > 1
     ? t(`Show all ${count} problems and what to do`, `查看全部 ${count} 个问题和处理方法`)
     : t("Show details and what to do", "查看详情和处理方法");
   const attributes = { type: "button", onclick, "aria-expanded": String(isExpanded) };
   const arrow = icon(isExpanded ? "M4 10l4-4l4 4" : "M4 6l4 4l4-4");
-  return element(`button.${problems[0].level}`, attributes, isExpanded ? t("Show less", "收起") : invitation, arrow);
+  return element(`button.${problems[0].level}`, attributes, isExpanded ? t("Show less", "收起") : expandLabel, arrow);
 }
 
 function tokenSummary() {

@@ -118,8 +118,10 @@ function updateAppFields(form, app) {
   showChoice(form, "api", "stable", !isWeCom);
   showChoice(form, "api", "classic", !isWeCom);
   showChoice(form, "api", "", isWeCom);
-  const isTypeHidden = !new FormData(form).has("api");
-  if (isTypeHidden) api.value = isWeCom ? "" : app.api ?? "stable";
+  // Changing the kind can hide the selected token type. WeCom's only type has no name.
+  const hasSelectedType = new FormData(form).has("api");
+  const storedType = app.api ?? "stable";
+  if (!hasSelectedType) api.value = isWeCom ? "" : storedType;
 
   const hasToken = api.value !== "none";
   showField(form, "tickets", hasToken);
@@ -129,7 +131,7 @@ function updateAppFields(form, app) {
   const deletesSecret = new FormData(form).has("delete-secret");
   showField(form, "secret", !deletesSecret);
   showField(form, "drop-in", !deletesSecret);
-  form.elements.secret.placeholder = hasToken ? "" : t("Needed only for logins", "不用登录可以不填");
+  form.elements.secret.placeholder = hasToken ? "" : t("Needed only for logins", "仅用户登录需要");
   const hadToken = app.appid && app.api !== "none";
   form.querySelector("#token-warning").hidden = hasToken || !hadToken;
 }

@@ -128,7 +128,7 @@ function tokenTable(found, appid) {
   const credentials = found.filter(credential => ownerOf(credential.appid) === appid);
   if (credentials.length === 0) return empty(t("No token to show.", "没有可显示的 token。"));
   if (credentials[0].type === "none") {
-    return element("p.aside", t("This app is for logins or callbacks only, so it needs none.", "仅用于登录或回调，无需 token。"));
+    return element("p.aside", t("No token is needed for logins or callbacks.", "仅用于登录或回调，无需 token。"));
   }
   const failure = credentials.find(credential => credential.error)?.error;
   const columns = [

@@ -34,7 +34,7 @@ export function callbackCard(app) {
   const list = subscribers.length > 0 && table(subscribers, row => row.id, [
     { title: t("Subscriber", "订阅方"), cell: subscriberCell, style: "wide" },
     { title: t("Set by", "设置人"), cell: row => originCell(subscription(row)) },
-    { cell: row => subscription(row).blocked && badge("critical", t("Address blocked", "地址已被禁止")) },
+    { cell: row => subscription(row).blocked && badge("critical", t("Address blocked", "地址不在允许的网段")) },
     { cell: row => isEditable && subscriberButtons(app, row), style: "figure.wide" },
   ]);
   return card("callback", t("Callback", "回调"), controls, settings, list);

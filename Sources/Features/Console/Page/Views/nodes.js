@@ -109,10 +109,10 @@ function showRemoval({ name, unqueued_events: events }) {
     await request("POST", "operate/remove-node", { node: name, force: events > 0 });
     showOutcome(t("Node removed", "节点已移除"), t(`${name} is no longer a member.`, `${name} 已不在集群中。`));
   }
-  const effect = t("This ends its alarm. It rejoins if it starts again.", "移除后不再为它告警。该节点再次启动后会自动重新加入。");
+  const effect = t("This clears its alarm. It rejoins if it starts again.", "移除后不再为它告警。该节点再次启动后会自动重新加入。");
   const loss = events > 0 && notice("warning", t(
     `It has the only copy of some events (${events}). They are delivered only if it starts again.`,
-    `有 ${events} 个事件只保存在该节点上，不再启动它就无法投递。`,
+    `有 ${events} 个事件只保存在该节点上，只有重新启动该节点才能投递。`,
   ));
   showForm({
     title: t(`Remove node ${name}?`, `移除节点 ${name}？`),
