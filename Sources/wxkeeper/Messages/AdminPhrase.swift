@@ -48,7 +48,10 @@ package enum AdminPhrase {
                 zh: "管理员拥有全部权限，可以访问所有应用并读取真实 token，请勿用于业务程序。"
             )
         }
-        return switch (permissions.contains(.read), permissions.contains(.call)) {
+        // The response to a report contains the token too.
+        let getsToken = permissions.contains(.read) || permissions.contains(.refresh)
+        let getsPass = permissions.contains(.call)
+        return switch (getsToken, getsPass) {
         case (true, false):
             Localized(
                 en: "The program gets a real token, and calls WeChat directly.",
@@ -61,8 +64,8 @@ package enum AdminPhrase {
             )
         case (true, true):
             Localized(
-                en: "An SDK gets a pass, which works only at wxkeeper. GET /token returns the real token.",
-                zh: "SDK 拿到的是通行证，只能在 wxkeeper 使用；GET /token 返回真实 token。"
+                en: "An SDK gets a pass, which works only at wxkeeper. The key can still get the real token.",
+                zh: "SDK 拿到的是通行证，只能在 wxkeeper 使用；该密钥仍可获取真实 token。"
             )
         case (false, false):
             Localized(en: "The program gets neither a token nor a pass.", zh: "程序拿不到 token，也拿不到通行证。")

@@ -85,6 +85,7 @@ import WeChatSimulator
             for (options, note) in [
                 ("a --role token --apps all", "gets a real token"), ("b --role gateway --apps all", "gets a pass"),
                 ("c --role monitor", "gets neither"), ("d --role admin", "all apps"),
+                ("e --can refresh --apps all", "gets a real token"),
             ] {
                 #expect(try await machine.run("wxkeeper client add \(options)").errors.contains(note))
             }

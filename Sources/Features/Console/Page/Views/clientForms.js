@@ -154,10 +154,11 @@ function accessNote(can) {
       "管理员可访问全部应用，拥有全部权限。/token 返回真实 token，SDK 拿到的则是通行证。",
     );
   }
-  if (can.includes("call") && can.includes("read")) {
+  const getsToken = can.includes("read") || can.includes("refresh");
+  if (getsToken && can.includes("call")) {
     return t(
-      "An SDK gets a pass, which works only through wxkeeper. /token still gives the program the real token.",
-      "SDK 拿到的是通行证，只能通过 wxkeeper 使用；程序仍可从 /token 读取真实 token。",
+      "An SDK gets a pass, which works only through wxkeeper. The key can still get the real token.",
+      "SDK 拿到的是通行证，只能通过 wxkeeper 使用；该密钥仍可获取真实 token。",
     );
   }
   if (can.includes("call")) {
@@ -166,7 +167,7 @@ function accessNote(can) {
       "程序拿到的是通行证，不能直接调用微信，所有请求都要发给 wxkeeper。",
     );
   }
-  if (can.includes("read") || can.includes("refresh")) {
+  if (getsToken) {
     return t("The program gets the real token, which works directly at WeChat.", "程序拿到的是真实 token，可以直接调用微信。");
   }
   return t("The program gets neither a token nor a pass.", "程序拿不到 token，也拿不到通行证。");
