@@ -13,8 +13,7 @@ struct AppCommand: ParsableCommand {
         ).translated,
         subcommands: [
             List.self, Show.self, Add.self, Import.self, Change.self, SetSecret.self, SetCallback.self, Subscribe.self,
-            Unsubscribe.self,
-            Remove.self,
+            Unsubscribe.self, Remove.self,
         ]
     )
 
@@ -59,7 +58,7 @@ struct AppCommand: ParsableCommand {
     struct Import: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Take over an app from the file or the environment, so that commands can change it.",
+                en: "Import an app from the file or the environment, so that commands can change it.",
                 zh: "导入配置文件或环境变量里的应用，之后即可在线修改。"
             ).translated,
             discussion: Localized(

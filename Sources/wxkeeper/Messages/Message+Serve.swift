@@ -80,8 +80,11 @@ extension Message {
 
     package static func subscriberCannotPull(_ subscriber: String, client: String, exists: Bool) -> Message {
         let reason =
-            exists
-            ? Localized(en: "may not listen to that app", zh: "无权拉取该应用的事件") : Localized(en: "does not exist", zh: "不存在")
+            if exists {
+                Localized(en: "may not listen to that app", zh: "无权拉取该应用的事件")
+            } else {
+                Localized(en: "does not exist", zh: "不存在")
+            }
         return Message(
             code: "subscriber-cannot-pull",
             severity: .warning,

@@ -125,7 +125,8 @@ final class Reloader: Service {
         logger.log(summary, metadata: ["audit": .stringConvertible(true), "type": "reload"])
 
         var warnings = next.warnings.prefix(Self.maxProblems).map { $0.text(in: language) }
-        for message in certificateAlarms.map(\.message) + DirectoryReview(directory).all.prefix(Self.maxProblems) {
+        let directoryProblems = DirectoryReview(directory).all.prefix(Self.maxProblems)
+        for message in certificateAlarms.map(\.message) + directoryProblems {
             logger.log(message)
             warnings.append(message.sentence(in: language))
         }

@@ -156,8 +156,8 @@ struct RemoteOptions: ParsableArguments {
         let keys = try holders.compactMap { try DefaultKey($0, stateDirectory: stateDirectory).load() }
         guard !keys.isEmpty else { throw CommandError(.usage, RemotePhrase.noKey) }
 
-        if let confirmed = LocalNode(stateDirectory: stateDirectory)?.confirm(url) {
-            return Target(url: confirmed, keys: keys)
+        if let trusted = LocalNode(stateDirectory: stateDirectory)?.trustedURL(for: url) {
+            return Target(url: trusted, keys: keys)
         }
         if url.address.isLoopback {
             // If the node is simply not running, report that it is unreachable.

@@ -3,7 +3,6 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperStore
 import Localization
-import Logging
 import Storage
 
 struct ReleaseCommand: AsyncParsableCommand {
@@ -26,13 +25,7 @@ struct ReleaseCommand: AsyncParsableCommand {
         guard let membership else { return }
 
         // The secret is empty here. That is fine, because `release` doesn't encrypt or decrypt anything.
-        let cluster = membership.cluster
-        let store = RedisStore(
-            cluster: cluster.name,
-            route: cluster.redis,
-            keyring: Keyring(cluster.secret),
-            logger: .silent
-        )
+        let store = RedisStore.silent(for: membership.cluster)
         try await store.releaseAfterExit(of: membership.node, before: .now + Self.timeout)
     }
 }

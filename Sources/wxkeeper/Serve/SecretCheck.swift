@@ -5,7 +5,6 @@ import KeeperCore
 import KeeperNode
 import KeeperStore
 import Localization
-import Logging
 import Storage
 import Threads
 
@@ -52,7 +51,7 @@ enum SecretCheck {
     ///
     /// A node must be able to start while Redis is unavailable, so the result is then empty. An alarm follows later.
     private static func unpreparedPeers(of node: NodeName, in cluster: ClusterSettings) async -> [NodeName] {
-        let store = RedisStore(cluster: cluster.name, route: cluster.redis, keyring: Keyring(cluster), logger: .silent)
+        let store = RedisStore.silent(for: cluster)
         let members = try? await store.runningMembers(before: .now + redisTimeout)
         await store.close()
 

@@ -5,7 +5,6 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperStore
 import Localization
-import Logging
 import Storage
 import WeChatAPI
 
@@ -87,13 +86,7 @@ struct LiveCheck {
     ///
     /// Failures are only warnings, because a node can run without either.
     private func checkFeatures(in cluster: ClusterSettings) async {
-        let silentLogger = Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }
-        let store = RedisStore(
-            cluster: cluster.name,
-            route: cluster.redis,
-            keyring: Keyring(cluster),
-            logger: silentLogger
-        )
+        let store = RedisStore.silent(for: cluster)
         do throws(StoreError) {
             try await RedisTrafficStore.check(in: store.session)
         } catch {

@@ -7,7 +7,6 @@ import KeeperCore
 import KeeperRegistry
 import KeeperStore
 import Localization
-import Logging
 import Storage
 
 /// Rehearses the steps that `serve` takes after it has read the configuration.
@@ -50,8 +49,8 @@ struct StartCheck {
     // MARK: Ports
 
     private mutating func checkPort(_ address: HostPort, setBy key: String, running: LocalNode?) async {
-        guard let failure = address.bindFailure() else { return }
-        switch address.bindErrno() {
+        guard let code = address.bindErrno() else { return }
+        switch code {
         case EACCES where isPackaged:
             // The unit grants CAP_NET_BIND_SERVICE.
             return
@@ -65,7 +64,7 @@ struct StartCheck {
         default:
             break
         }
-        errors.append("\(key): \(failure.message)")
+        errors.append("\(key): \(address.bindFailure(errno: code).message)")
     }
 
     /// Whether a node with this name responds at `node.listen`.
@@ -79,7 +78,7 @@ struct StartCheck {
 
     private mutating func checkStateDirectory(running: LocalNode?) {
         if let running, !running.isDescribed(by: node, in: file) {
-            reject(state: .rejected(.file(.locked, path: node.state)))
+            errors.append(Self.describe(.rejected(.file(.locked, path: node.state))))
         }
 
         let isSingleNode = configuration.cluster == nil
@@ -90,11 +89,15 @@ struct StartCheck {
             }
         } catch {
             if isSingleNode {
-                reject(state: error)
+                errors.append(Self.describe(error))
             } else {
-                warnings.append("node.state: " + error.diskMessage.sentence(in: .user))
+                warnings.append(Self.describe(error))
             }
         }
+    }
+
+    private static func describe(_ error: StoreError) -> String {
+        "node.state: " + error.diskMessage.sentence(in: .user)
     }
 
     private mutating func checkClusterSecret() async {
@@ -104,10 +107,6 @@ struct StartCheck {
         } catch {
             errors.append(error.message.sentence(in: .user))
         }
-    }
-
-    private mutating func reject(state error: StoreError) {
-        errors.append("node.state: " + error.diskMessage.sentence(in: .user))
     }
 
     // MARK: Apps and clients
@@ -132,10 +131,9 @@ struct StartCheck {
         }
 
         if readsRedis, let cluster = configuration.cluster {
-            let keyring = Keyring(cluster)
-            let store = RedisStore(cluster: cluster.name, route: cluster.redis, keyring: keyring, logger: .silent)
+            let store = RedisStore.silent(for: cluster)
             // `LiveCheck` reports problems with Redis.
-            try? await registry.merge(RegistryLog(in: store, cluster: cluster.name, keyring: keyring))
+            try? await registry.merge(RegistryLog(in: store, cluster: cluster.name, keyring: Keyring(cluster)))
             await store.close()
         }
 

@@ -8,7 +8,11 @@ extension HostPort {
     ///
     /// The socket never listens, so it cannot accept a connection by accident.
     func bindFailure() -> CommandError? {
-        guard let code = bindErrno() else { return nil }
+        bindErrno().map(bindFailure(errno:))
+    }
+
+    /// Describes a result of `bindErrno`.
+    func bindFailure(errno code: Int32) -> CommandError {
         let reason =
             switch code {
             case EADDRINUSE: CommandPhrase.addressInUse

@@ -70,11 +70,12 @@ struct LocalNode {
     }
 
     /// Returns the URL to use in place of `url`, or nil if `url` may lead to another server.
-    func confirm(_ url: HTTPURL) -> HTTPURL? {
+    func trustedURL(for url: HTTPURL) -> HTTPURL? {
         guard url.address.port == address.port else { return nil }
         guard url.address.host == "localhost" else { return listens(on: url.address.host) ? url : nil }
 
-        // `localhost` has two addresses, and another server may have the other one. With TLS, its certificate fails.
+        // `localhost` has two addresses, and another server may listen on the second, so use ours. With TLS, keep the
+        // name: the certificate needs it, and identifies the node.
         guard let host = ["127.0.0.1", "::1"].first(where: listens) else { return nil }
         if url.isTLS { return url }
         return try? HTTPURL("http://\(HostPort(host: host, port: address.port))\(url.path)")
