@@ -15,6 +15,7 @@ struct DeploymentTests {
 
     @Test func `the Kubernetes files route to the public port`() throws {
         let configured = try captures(of: #"public: 0.0.0.0:(\d+)"#, inManifest: "wxkeeper")
+        try #require(configured.count == 1)
 
         #expect(try captures(of: #"name: public, containerPort: (\d+)"#, inManifest: "statefulset") == configured)
         #expect(try captures(of: #"targetPort: (\w+)"#, inManifest: "service").contains("public"))

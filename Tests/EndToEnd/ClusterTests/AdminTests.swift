@@ -62,6 +62,7 @@ import WeChatSimulator
             let admin = cluster.admin(0)
             let path = "/admin/apps/\(stable)/import"
             let other = cluster.nodes[2]
+            try await eventually(admin, shows: #""name":"\#(other.name)""#)
             await other.kill()
             #expect(try await admin.send("POST", path).text.contains("absent"))
 

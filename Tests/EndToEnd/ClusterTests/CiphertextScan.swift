@@ -9,6 +9,9 @@ struct CiphertextScan {
     static let purposes = ["store lab ", "registry log lab", "registry file lab", "events", "traffic lab"]
 
     private static let nonceBytes = 12
+    /// The nonce and almost two blocks, which random bytes are very unlikely to match.
+    private static let sampleBytes = 42
+    private static let sampleBase64Length = sampleBytes / 3 * 4
     private static let dump = """
         local reads = { string = { 'GET' }, hash = { 'HVALS' }, list = { 'LRANGE', 0, -1 }, zset = { 'ZRANGE', 0, -1 } }
         local values = {}
@@ -30,13 +33,13 @@ struct CiphertextScan {
         for run in try await ProcessResult(running: "sh", ["-c", script, Self.dump]).checked().split(separator: "\n") {
             // In SQLite, the bytes just before a value can look like Base64 too.
             for offset in 0...6 {
-                let text = String(run.dropFirst(offset).prefix(56))
+                let text = String(run.dropFirst(offset).prefix(Self.sampleBase64Length))
                 candidates.insert(Array(Data(base64Encoded: text) ?? Data()))
             }
         }
         for node in cluster.nodes {
             let file = FileManager.default.contents(atPath: "\(cluster.sandbox.path)/state-\(node.name)/registry")
-            candidates.insert(Array(file?.dropFirst("cluster: lab\n".count).prefix(42) ?? Data()))
+            candidates.insert(Array(file?.dropFirst("cluster: lab\n".count).prefix(Self.sampleBytes) ?? Data()))
         }
         candidates.remove([])
     }
@@ -56,6 +59,7 @@ struct CiphertextScan {
         // GCM's key stream is the encrypted nonce and counter. One block of CBC with a zero IV computes the same.
         let zeros = [UInt8](repeating: 0, count: Crypto.blockSize)
         let nonce = Array(bytes.prefix(nonceBytes))
+        // The counter for the first block of data is 2.
         let stream = [2, 3].flatMap { (counter: UInt8) in
             Crypto.encryptCBC(nonce + [0, 0, 0, counter], key: key, iv: zeros)
         }

@@ -39,7 +39,8 @@ import WeChatSimulator
             #expect(try await cluster.front.get("/history").text.contains("wxremoved"))
             #expect(try await cluster.admin(0).get("/admin/clients/shop").text.contains("last_seen"))
             // The load makes one call for each push.
-            try await eventually(cluster.front, shows: #""calls":\#(load.messages.count),"client":"caller""#, at: "/usage")
+            let usage = #""calls":\#(load.messages.count),"client":"caller""#
+            try await eventually(cluster.front, shows: usage, at: "/usage")
 
             // WeChat's repeats of the first pushes must still be recognized.
             try await fixture.pushMany(5)
@@ -121,6 +122,7 @@ private final class RotationLoad: Sendable {
             state.restarting = node
             return state.rounds
         }
+        // The round in progress began before this change, so wait for the next one too.
         try await eventually("a whole round of requests is sent") { state.withLock { $0.rounds } >= start + 2 }
     }
 
@@ -185,10 +187,9 @@ extension LabNode {
     }
 
     fileprivate func expectRejection(by command: String, saying text: String) async throws {
-        let script = #"timeout 60 "$0" "$@" 2>&1; echo "status $?""#
-        let arguments = ["-c", script, try Program.find("wxkeeper"), command, "--config", file]
-        let output = try await ProcessResult(running: "sh", arguments).output
-        #expect(output.contains(text))
-        #expect(output.contains("status 78"))
+        let arguments = ["60", try Program.find("wxkeeper"), command, "--config", file]
+        let result = try await ProcessResult(running: "timeout", arguments)
+        #expect((result.output + result.errors).contains(text))
+        #expect(result.terminationStatus == .exited(78))
     }
 }

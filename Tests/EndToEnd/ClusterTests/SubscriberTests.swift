@@ -249,6 +249,15 @@ private let hello = SimulatedPusher.text("confidential")
 
             try await fixture.cluster.redis.start()
             try await eventually(fixture.cluster.front, shows: #""level":"healthy""#)
+            // Raise another alarm to prove that the node has reevaluated its alarms since Redis came back.
+            let callback = #"{"token":"abc","mode":"plain","subscribers":[{"id":"a","url":"http://10.0.0.1"}]}"#
+            let app = #"{"api":"none","callback":\#(callback)}"#
+            try await eventually("the app is added") {
+                try await fixture.cluster.admin(0).send("PUT", "/admin/apps/wxblocked", json: app).status == 200
+            }
+            try fixture.cluster.reload(replacing: "10.0.0.0/8, ", with: "")
+            try await eventually(fixture.cluster.front, shows: "subscriber-blocked")
+
             try await eventually("there is no alarm about the inbox", within: .seconds(30)) {
                 try await !fixture.cluster.front.get("/status").text.contains("inbox-failing")
             }

@@ -23,4 +23,6 @@ try:
     client.message.send_text("openid", "hello")
 except WeChatClientException as error:
     assert error.errcode == 42001
+else:
+    raise AssertionError("the call succeeded with an invalid pass")
 assert len(passes) == 1
