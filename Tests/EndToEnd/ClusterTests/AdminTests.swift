@@ -99,9 +99,7 @@ import WeChatSimulator
             let restartedNode = cluster.nodes[2]
             for round in 1...5 {
                 try await restartedNode.stop()
-                try await eventually("the node is no longer listed") {
-                    try await !cluster.admin(0).get("/status").text.contains(restartedNode.http.url)
-                }
+                try await eventually(cluster.admin(0), shows: #""state":"stopped""#)
                 try await restartedNode.start()
 
                 let path = "/admin/clients/shop\(round)"

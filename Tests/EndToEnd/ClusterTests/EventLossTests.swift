@@ -147,7 +147,7 @@ import WeChatSimulator
     @Test func theQueueDrainsWithoutALeader() async throws {
         try await CallbackFixture.with(nodes: 2, behavior: Self.isDown) { fixture in
             let messages = try await fixture.pushMany(10)
-            try await fixture.cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~*:events:*")
+            try await fixture.cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~*:events:*", "~*probe")
             try await fixture.cluster.waitUntilLeaderless()
 
             try await fixture.expectDelivery(messages)
