@@ -72,7 +72,7 @@ package final class NodeService: Sendable {
         let isSingleNode = configuration.cluster == nil
         var snapshot = node.snapshot
         snapshot.isSingleNode = isSingleNode
-        snapshot.mayLackChanges = initial.directory.mayBeIncomplete
+        snapshot.directoryMayBeIncomplete = initial.directory.mayBeIncomplete
 
         directory = CurrentDirectory(initial.directory)
         alarms = NodeAlarms(directory: directory, clock: clock)
@@ -246,7 +246,7 @@ package final class NodeService: Sendable {
         let apps = update.directory.configuration.apps.compactMap(\.spec)
         let event: Event = affectsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
         await inbox.send(event, with: update.directory)
-        table.setMayLackChanges(update.directory.mayBeIncomplete)
+        table.setDirectoryMayBeIncomplete(update.directory.mayBeIncomplete)
         inventories.configure(update.file)
     }
 

@@ -45,8 +45,8 @@ final class ReadTable: Sendable {
 
     // MARK: Writing
 
-    func setMayLackChanges(_ mayLackChanges: Bool) {
-        latest.withLock { $0.mayLackChanges = mayLackChanges }
+    func setDirectoryMayBeIncomplete(_ value: Bool) {
+        latest.withLock { $0.directoryMayBeIncomplete = value }
     }
 
     /// Applies the result of one event atomically, so that no reader sees an old token with a new confirmation time.

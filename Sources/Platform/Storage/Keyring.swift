@@ -53,7 +53,7 @@ package struct Keyring: Sendable, CustomReflectable {
     package var secondary: Keyring? { keys.count > 1 ? Keyring(keys: Array(keys.dropFirst())) : nil }
 
     /// One keyring for each secret, starting with the primary.
-    package var each: [Keyring] { keys.map { Keyring(keys: [$0]) } }
+    package var perSecret: [Keyring] { keys.map { Keyring(keys: [$0]) } }
 
     /// Keeps the keys out of `print` and `dump`.
     package var customMirror: Mirror { Mirror(self, children: []) }
@@ -61,7 +61,7 @@ package struct Keyring: Sendable, CustomReflectable {
     /// Returns the 32-byte HMAC-SHA256 under the primary secret.
     ///
     /// Always compare the result using `Crypto.isEqual`. It changes when the secret is rotated, so verify a signature
-    /// with `each` secret, and do not use it as an id that nodes must agree on.
+    /// with each of `perSecret`, and do not use it as an id that nodes must agree on.
     package func hmac(_ message: some Sequence<UInt8>) -> [UInt8] {
         Crypto.hmac(message, key: keys[0].signing)
     }

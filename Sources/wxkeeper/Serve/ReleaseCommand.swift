@@ -19,13 +19,13 @@ struct ReleaseCommand: AsyncParsableCommand {
     @OptionGroup var config: ConfigOption
 
     func run() async throws {
-        let membership = try Configuration.membership(file: config.file, environment: ProcessEnvironment.variables)
+        let identity = try Configuration.identity(file: config.file, environment: ProcessEnvironment.variables)
 
         // A single node has no lease to release.
-        guard let membership else { return }
+        guard let identity else { return }
 
         // The secret is empty here. That is fine, because `release` doesn't encrypt or decrypt anything.
-        let store = RedisStore.silent(for: membership.cluster)
-        try await store.releaseAfterExit(of: membership.node, before: .now + Self.timeout)
+        let store = RedisStore.silent(for: identity.cluster)
+        try await store.releaseAfterExit(of: identity.node, before: .now + Self.timeout)
     }
 }

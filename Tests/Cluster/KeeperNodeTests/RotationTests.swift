@@ -21,7 +21,7 @@ import Testing
 
     @Test func `after a crash or on a new disk, a pass may just have been issued`() {
         var crashed = ledger(after: [original, added])
-        crashed.isComplete = false
+        crashed.coversAllPasses = false
 
         for last in [crashed, nil] {
             #expect(SecretLedger(swapped, after: last, passExpiry: 100).use.passExpiries == [Self.old: 100])
@@ -36,7 +36,7 @@ import Testing
 
     @Test func `the status names everything that needs the secondary secret`() {
         var finished = swapped
-        finished.isDataCurrent = true
+        finished.hasReencrypted = true
         finished.passExpiries = [Self.old: 100, Self.new: 200]
         let other = [NodeName("1")]
 
@@ -54,10 +54,10 @@ import Testing
     private func ledger(after runs: [SecretUse]) -> SecretLedger {
         var ledger = SecretLedger(runs[0], after: nil, passExpiry: 0)
         for secrets in runs.dropFirst() {
-            ledger.isComplete = true
+            ledger.coversAllPasses = true
             ledger = SecretLedger(secrets, after: ledger, passExpiry: 0)
         }
-        ledger.isComplete = true
+        ledger.coversAllPasses = true
         return ledger
     }
 
@@ -66,12 +66,12 @@ import Testing
         absent: [NodeName] = [],
         isUpToDate: Bool = true,
         at now: Int = 100
-    ) -> RotationStatus? {
+    ) -> SecondarySecretStatus? {
         let members = nodes.enumerated().map { index, secrets in
             var member = Member(name: NodeName("\(index)"), incarnation: 1, address: "")
             member.secrets = secrets
             return member
         }
-        return RotationStatus(running: members, absent: absent, isUpToDate: isUpToDate, unixSeconds: now)
+        return SecondarySecretStatus(running: members, absent: absent, isUpToDate: isUpToDate, unixSeconds: now)
     }
 }

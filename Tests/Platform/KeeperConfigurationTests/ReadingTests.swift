@@ -134,22 +134,22 @@ import Testing
         }
     }
 
-    // MARK: Membership
+    // MARK: NodeIdentity
 
-    @Test func `membership reads neither apps nor secrets`() async throws {
+    @Test func `identity reads neither apps nor secrets`() async throws {
         try await Sandbox.with { sandbox in
             let yaml = cluster("redis://h") + "node: { id: a, tls: 1 }\napps:\n- [broken"
             let file = try sandbox.write(yaml, to: "a.yaml")
 
-            let membership = try #require(try Configuration.membership(file: file, environment: [:]))
+            let identity = try #require(try Configuration.identity(file: file, environment: [:]))
 
-            #expect(membership.node == NodeName("a"))
-            #expect(membership.cluster.redis.description == "h:6379")
+            #expect(identity.node == NodeName("a"))
+            #expect(identity.cluster.redis.description == "h:6379")
         }
     }
 
-    @Test func `a single node has no membership`() throws {
-        #expect(try Configuration.membership(file: nil, environment: [:]) == nil)
+    @Test func `a single node has no cluster identity`() throws {
+        #expect(try Configuration.identity(file: nil, environment: [:]) == nil)
     }
 
     // MARK: Reloading

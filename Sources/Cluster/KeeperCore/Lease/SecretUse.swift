@@ -7,7 +7,7 @@ package struct SecretUse: Hashable, Codable, Sendable {
     /// Identifies `cluster.secondary-secret`.
     package var secondary: Fingerprint?
     /// Whether the node has found that nothing in Redis or on its disk needs the secondary secret.
-    package var isDataCurrent = false
+    package var hasReencrypted = false
     /// For each of the two secrets, when the last pass that any node has signed with it expires, in Unix seconds.
     package var passExpiries: [Fingerprint: Int] = [:]
 

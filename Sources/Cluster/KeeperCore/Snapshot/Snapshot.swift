@@ -11,7 +11,7 @@ package struct Snapshot: Sendable {
     /// Whether the store is a file, so that alarms must not mention Redis.
     package var isSingleNode = false
     /// Whether the cluster may have apps and clients that this node has never seen.
-    package var mayLackChanges = false
+    package var directoryMayBeIncomplete = false
 
     /// The app that each current and previous token belongs to.
     ///
@@ -147,7 +147,7 @@ package struct Snapshot: Sendable {
             case .draining: node.isDraining
             case .stuck: now - node.lastEventAt >= Schedule.stuckAfter
             case .starting: node.confirmedAt == nil && awaitsAnyToken(at: now)
-            case .awaitingChanges: mayLackChanges
+            case .awaitingChanges: directoryMayBeIncomplete
             case .awaitingTokens: node.awaitsLeader && awaitsAnyToken(at: now)
             case .noValidToken: hasNoValidToken(at: now)
             case .outOfSync: credentials.values.contains(where: \.isOutOfSync)

@@ -11,7 +11,7 @@ import Threads
 final class MemberMonitor: Sendable {
     private typealias Job = @Sendable () async -> Void
     /// Changes a membership, and returns the events for the history.
-    private typealias Change = (inout Membership) -> [HistoryEvent]
+    private typealias Edit = (inout Membership) -> [HistoryEvent]
 
     private static let period = Duration.milliseconds(250)
     private static let maxAttempts = 5
@@ -134,7 +134,7 @@ final class MemberMonitor: Sendable {
     }
 
     /// Merges the store's copy, applies `change`, and writes the result back if it differs.
-    private func commit(_ change: Change) async -> Result<Void, StoreError> {
+    private func commit(_ change: Edit) async -> Result<Void, StoreError> {
         do {
             for _ in 1...Self.maxAttempts {
                 let reading = try await store.read()
@@ -159,7 +159,7 @@ final class MemberMonitor: Sendable {
         }
     }
 
-    private func commitLocally(_ change: Change) async {
+    private func commitLocally(_ change: Edit) async {
         var next = current
         let events = change(&next)
         await adopt(next, recording: events)

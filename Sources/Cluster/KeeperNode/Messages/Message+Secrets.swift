@@ -82,7 +82,7 @@ extension Message {
     }
 }
 
-extension RotationStatus {
+extension SecondarySecretStatus {
     /// The verdict, as one sentence without a full stop.
     package var summary: Localized {
         guard needs.isEmpty else {
@@ -110,7 +110,7 @@ extension RotationStatus {
     }
 }
 
-extension RotationStatus.Need {
+extension SecondarySecretStatus.Need {
     /// The name in `/status`.
     package var code: String {
         switch self {

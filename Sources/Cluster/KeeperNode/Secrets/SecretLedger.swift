@@ -11,12 +11,12 @@ import Storage
 package struct SecretLedger: Equatable, Codable, Sendable {
     package static let fileName = "rotation"
 
-    /// `isDataCurrent` is always false here, because every process has to check that again.
+    /// `hasReencrypted` is always false here, because every process has to check that again.
     package private(set) var use: SecretUse
     /// Whether a node is known to have written with the secondary secret since the last complete sweep.
     var hasSecondaryData = false
     /// Whether the ledger was saved at shutdown, and so covers every pass that the node has issued.
-    var isComplete = false
+    var coversAllPasses = false
 
     /// Creates the ledger of a node that is starting with `secrets`.
     ///
@@ -27,7 +27,7 @@ package struct SecretLedger: Equatable, Codable, Sendable {
         use = secrets
         if let last {
             recordPasses(last.use.passExpiries)
-            if !last.isComplete {
+            if !last.coversAllPasses {
                 recordPasses([last.use.primary: passExpiry])
             }
         }

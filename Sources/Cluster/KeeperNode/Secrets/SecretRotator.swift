@@ -27,7 +27,7 @@ package actor SecretRotator {
     private let folder: String
 
     private var ledger: SecretLedger
-    private var isDataCurrent = false
+    private var hasReencrypted = false
     /// Why the last sweep failed.
     package private(set) var sweepError: StoreError?
     private var nextSweep = ContinuousClock.now
@@ -80,7 +80,7 @@ package actor SecretRotator {
         await connection.close()
 
         recordPasses()
-        ledger.isComplete = true
+        ledger.coversAllPasses = true
         try? ledger.write(in: folder)
     }
 
@@ -90,13 +90,13 @@ package actor SecretRotator {
         }
         // Check again, because the cluster may have changed during the sweep.
         if !canSweep {
-            isDataCurrent = false
+            hasReencrypted = false
             sweepError = nil
             nextSweep = .now
         }
 
         // Save this before publishing it, so that the next start agrees with what `status` has said.
-        let hasSecondaryData = hasSecondaryWriter || (ledger.hasSecondaryData && !isDataCurrent)
+        let hasSecondaryData = hasSecondaryWriter || (ledger.hasSecondaryData && !hasReencrypted)
         if hasSecondaryData != ledger.hasSecondaryData {
             ledger.hasSecondaryData = hasSecondaryData
             try? ledger.write(in: folder)
@@ -126,20 +126,20 @@ package actor SecretRotator {
         do {
             try await reencrypt(sweep)
             sweepError = nil
-            isDataCurrent = sweep.isClean
+            hasReencrypted = sweep.isClean
         } catch {
             sweepError = Task.isCancelled ? nil : error
-            isDataCurrent = false
+            hasReencrypted = false
         }
 
-        if isDataCurrent || sweepError != nil {
+        if hasReencrypted || sweepError != nil {
             nextSweep = .now + max(Self.minRecheckPause, start.duration(to: .now) * Self.recheckPauseFactor)
         }
     }
 
     private func publish() {
         var use = ledger.use
-        use.isDataCurrent = isDataCurrent
+        use.hasReencrypted = hasReencrypted
         node.announce(use)
 
         let state = node.state

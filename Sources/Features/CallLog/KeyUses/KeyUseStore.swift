@@ -21,7 +21,7 @@ struct KeyUseStore {
     func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [KeyUse]] {
         var found: [[UInt8]: [KeyUse]] = [:]
         // Read the secondary secret's records first, because `reencrypt` may be moving them.
-        for secret in keyring.each.reversed() {
+        for secret in keyring.perSecret.reversed() {
             for record in try await KeyUseStore(store: store, keyring: secret).records(of: digests) {
                 found[record.digest] = KeyUse.latest(of: found[record.digest, default: []] + record.uses)
             }

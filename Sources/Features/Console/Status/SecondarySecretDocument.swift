@@ -3,7 +3,7 @@ import KeeperCore
 import KeeperNode
 import Localization
 
-/// The part of `GET /status` that shows a `RotationStatus`.
+/// The part of `GET /status` that shows a `SecondarySecretStatus`.
 package struct SecondarySecretDocument: Codable, Sendable {
     package struct Need: Codable, Sendable {
         package var code: String
@@ -21,7 +21,7 @@ package struct SecondarySecretDocument: Codable, Sendable {
     /// The running nodes that do not have the secret.
     package var missingOn: [String]
 
-    init(_ status: RotationStatus, in language: Language) {
+    init(_ status: SecondarySecretStatus, in language: Language) {
         needed = !status.needs.isEmpty
         summary = status.summary.text(in: language)
         advice = status.advice?.text(in: language)
@@ -31,7 +31,7 @@ package struct SecondarySecretDocument: Codable, Sendable {
 }
 
 extension SecondarySecretDocument.Need {
-    fileprivate init(_ need: RotationStatus.Need, in language: Language) {
+    fileprivate init(_ need: SecondarySecretStatus.Need, in language: Language) {
         self.init(code: need.code, summary: need.summary.text(in: language))
         switch need {
         case .writers(let names), .absentMembers(let names), .data(let names): nodes = names.map(\.rawValue)

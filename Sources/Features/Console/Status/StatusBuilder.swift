@@ -25,7 +25,7 @@ struct StatusBuilder {
     private let registryState: Registrar.State
     private let directory: Directory
     private let keyring: Keyring
-    private let rotation: RotationStatus?
+    private let rotation: SecondarySecretStatus?
     /// Every token and ticket, and a placeholder for each app that has none, sorted by id.
     private let rows: [CredentialStatus]
 
@@ -36,7 +36,7 @@ struct StatusBuilder {
         members = node.members
         registryState = node.registryState
         keyring = node.keyring
-        rotation = node.rotationStatus
+        rotation = node.secondarySecretStatus
         directory = registryState.directory
         snapshot = diagnosis.snapshot
         status = snapshot.status(at: diagnosis.now)

@@ -84,7 +84,7 @@ package final class PassIssuer: Sendable {
     }
 
     private func isAuthentic(_ text: String, claiming pass: Pass, clientKey: Client.Key, app: App?) -> Bool {
-        var keyrings = keyring.each
+        var keyrings = keyring.perSecret
         if let formerKeyring, pass.expiry <= formerKeyCutoff {
             keyrings.append(formerKeyring)
         }

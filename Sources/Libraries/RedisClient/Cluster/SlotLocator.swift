@@ -14,7 +14,7 @@ import Threads
         let ipAddress: String
     }
 
-    private enum Outcome {
+    private enum Attempt {
         case found(Master, SlotMap)
         /// The server that we asked did not name a master.
         case noMaster(RedisError)
@@ -48,19 +48,19 @@ import Threads
         let servers = serversToAsk
         // Use unstructured tasks, because a task group would wait for an unresponsive server. Each step has a timeout,
         // so the tasks always finish.
-        let (outcomes, continuation) = AsyncStream.makeStream(of: Outcome.self)
-        let asking = Task {
+        let (attempts, continuation) = AsyncStream.makeStream(of: Attempt.self)
+        let launcher = Task {
             for server in servers {
                 Task { continuation.yield(await ask(server)) }
                 guard await Task.pause(for: Self.headStart) else { return }
             }
         }
-        defer { asking.cancel() }
+        defer { launcher.cancel() }
 
         var masterError: RedisError?
         var otherErrors: [RedisError] = []
-        for await outcome in outcomes.prefix(servers.count) {
-            switch outcome {
+        for await attempt in attempts.prefix(servers.count) {
+            switch attempt {
             case .found(let master, let map):
                 learnedServers = Array(map.servers.prefix(Self.maxLearnedServers))
                 return master
@@ -81,7 +81,7 @@ import Threads
         return seeds.map { SlotMap.Server(host: $0.host, port: $0.port) } + others
     }
 
-    private func ask(_ server: SlotMap.Server) async -> Outcome {
+    private func ask(_ server: SlotMap.Server) async -> Attempt {
         let master: SlotMap.Server
         do {
             master = try await self.master(accordingTo: server)
@@ -109,7 +109,7 @@ import Threads
         return master
     }
 
-    private func confirm(_ master: SlotMap.Server) async throws(RedisError) -> Outcome {
+    private func confirm(_ master: SlotMap.Server) async throws(RedisError) -> Attempt {
         let connection = try await connect(to: master)
         defer { connection.close() }
         let map = try await slotMap(on: connection, to: master)

@@ -60,7 +60,7 @@ package struct Sessions: Sendable {
         guard let client = directory.client(id: String(parts[2])) else { return nil }
 
         let holders = client.keys.filter { $0.works(at: now) }.map { Directory.KeyHolder(client: client, key: $0) }
-        let signers = keyring.each.map(Sessions.init)
+        let signers = keyring.perSecret.map(Sessions.init)
         return holders.first { holder in
             signers.contains { Crypto.isEqual($0.value(for: holder, proof: proof, expiry: expiry).utf8, cookie.utf8) }
         }

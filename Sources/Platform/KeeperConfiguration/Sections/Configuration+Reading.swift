@@ -62,19 +62,19 @@ extension Configuration {
     /// Reads only the settings needed to find this node's lease, or returns nil for a single node.
     ///
     /// Other sections may be invalid, and their secret files are not opened. The cluster's `secret` is left empty.
-    package static func membership(
+    package static func identity(
         file: String?,
         environment: [String: String]
-    ) throws(ConfigurationError) -> Membership? {
+    ) throws(ConfigurationError) -> NodeIdentity? {
         let reader = try Reader(file: file, environment: environment)
         let root = try reader.parse(only: ["cluster", "node"])
 
-        var membership: Membership?
+        var identity: NodeIdentity?
         if let cluster = ClusterSettings(root.key("cluster"), needsSecret: false) {
-            membership = Membership(node: NodeSettings.id(in: root.key("node")), cluster: cluster)
+            identity = NodeIdentity(node: NodeSettings.id(in: root.key("node")), cluster: cluster)
         }
         try reader.finish()
-        return membership
+        return identity
     }
 
     /// Reads only `node.state`.

@@ -15,7 +15,7 @@ struct JoiningNodeSetup {
     /// Prompts the user and returns the file contents, keyed by relative path.
     func makeFiles() throws -> [String: String] {
         let environment = ProcessEnvironment.variables
-        guard try Configuration.membership(file: source.configurationFile, environment: environment) != nil else {
+        guard try Configuration.identity(file: source.configurationFile, environment: environment) != nil else {
             throw CommandError(.usage, InitPhrase.joinSingleNode)
         }
 

@@ -3,7 +3,7 @@ import FoundationEssentials
 package import KeeperCore
 
 /// What still needs a node's `cluster.secondary-secret`, anywhere in the cluster.
-package struct RotationStatus: Equatable, Sendable {
+package struct SecondarySecretStatus: Equatable, Sendable {
     package enum Need: Equatable, Sendable {
         /// The store is unavailable, so the state of the other nodes and of the data is unknown.
         case unknown
@@ -45,7 +45,7 @@ package struct RotationStatus: Equatable, Sendable {
         }
 
         let readers = running.filter { $0.secrets?.secondary == secret }
-        let unfinished = readers.filter { $0.secrets?.isDataCurrent == false }
+        let unfinished = readers.filter { $0.secrets?.hasReencrypted == false }
         if !unfinished.isEmpty {
             needs.append(.data(unfinished.map(\.name).sorted()))
         }
@@ -57,9 +57,9 @@ package struct RotationStatus: Equatable, Sendable {
 
 extension NodeAPI {
     /// The progress of rotating `cluster.secret`, or nil if no running node has a secondary secret.
-    package var rotationStatus: RotationStatus? {
+    package var secondarySecretStatus: SecondarySecretStatus? {
         let state = state
-        return RotationStatus(
+        return SecondarySecretStatus(
             running: [me] + state.peers,
             absent: absentMembers,
             isUpToDate: state.knowsMembers(at: now),
