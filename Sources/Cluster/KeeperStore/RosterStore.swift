@@ -66,7 +66,7 @@ package struct RosterStore: Sendable {
 
     package func read() async throws(StoreError) -> Reading {
         guard let runner else { return Reading(time: .seconds(Date.now.timeIntervalSince1970)) }
-        let reply = try await run(runner.scripts.readRoster(), with: runner)
+        let reply = try await runner.run(runner.scripts.readRoster(), timeout: Self.timeout)
         let contents = keyring.decrypt(base64: reply.result[0].text, context: Self.name)
         return Reading(contents: contents ?? [], time: reply.time, mark: reply.result[1].text)
     }
@@ -76,20 +76,12 @@ package struct RosterStore: Sendable {
         guard let runner else { return true }
         let encrypted = keyring.encryptToBase64(contents, context: Self.name)
         let script = runner.scripts.replaceRoster(marked: reading.mark, with: encrypted)
-        return try await run(script, with: runner).result == .integer(1)
+        return try await runner.run(script, timeout: Self.timeout).result == .integer(1)
     }
 
     /// Tries to delete a node's last heartbeat, which would otherwise stay for a day.
     package func deleteHeartbeat(of node: NodeName) async {
         guard let runner else { return }
-        _ = try? await run(runner.scripts.deleteHeartbeat(of: node), with: runner)
-    }
-
-    private func run(_ script: ScriptCall, with runner: ScriptRunner) async throws(StoreError) -> ScriptReply {
-        do {
-            return try await runner.runInBackground(script, before: .now + Self.timeout)
-        } catch {
-            throw StoreError(error)
-        }
+        _ = try? await runner.run(runner.scripts.deleteHeartbeat(of: node), timeout: Self.timeout)
     }
 }

@@ -68,6 +68,13 @@ extension Localized {
             appendLiteral(suffix)
         }
 
+        /// `\(list: names)` joins the values with the language's comma, and truncates the result like any string.
+        package mutating func appendInterpolation(list values: [some Localizable]) {
+            let english = values.map { $0.text(in: .english) }.joined(separator: ", ")
+            let chinese = values.map { $0.text(in: .chinese) }.joined(separator: "、")
+            parts.append(Localized(en: "\(english)", zh: "\(chinese)"))
+        }
+
         /// `\(verbatim: text)` inserts a string unchanged, including line breaks.
         ///
         /// Never use it for untrusted text.

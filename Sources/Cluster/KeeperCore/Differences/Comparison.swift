@@ -1,3 +1,5 @@
+import Basics
+
 /// How the other nodes' configurations differ from this node's, computed once so that queries are cheap.
 package struct Comparison: Equatable, Sendable {
     /// The maximum number of apps that get individual alarms.
@@ -49,8 +51,7 @@ package struct Comparison: Equatable, Sendable {
     /// Creates one alarm per distinct difference, listing every peer that has it.
     private static func alarms(for differences: [Difference], on node: NodeName) -> [ClusterAlarm] {
         let byKind = Dictionary(grouping: differences, by: \.kind)
-        var seen: Set<Difference.Kind> = []
-        let distinct = differences.map(\.kind).filter { seen.insert($0).inserted }
+        let distinct = differences.map(\.kind).withoutDuplicates
 
         var alarms: [ClusterAlarm] = []
         for alarmKind in [ClusterAlarm.Kind.clientsDiffer, .appsDiffer] {

@@ -3,8 +3,6 @@ package struct NodeStatus: Equatable, Sendable {
     package var health: NodeHealth
     package var me: Member
     package var uptime: Duration
-    /// All nodes sorted by name, including those that are missing.
-    package var members: [SeenMember]
     /// Every token and ticket, sorted by id.
     package var credentials: [CredentialStatus]
     package var alarms: [ClusterAlarm]

@@ -135,7 +135,6 @@ package struct Snapshot: Sendable {
             health: health(at: now),
             me: node.me,
             uptime: now.sinceOrigin,
-            members: node.members,
             credentials: credentials.keys.sorted().compactMap { credentials[$0]?.status(at: now) },
             alarms: alarms(at: now)
         )

@@ -79,7 +79,7 @@ package struct Diagnosis: Sendable {
 
         // Report that a node cannot reach WeChat only if no alarm gives a more specific cause.
         if !coreAlarms.contains(where: \.hasKnownCause) {
-            let cutOff = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
+            let cutOff = snapshot.node.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
             problems += cutOff.map { ClusterProblem(message: .nodeCannotReachWeChat($0.member.name)) }
         }
         return problems.sorted { $0.message.severity > $1.message.severity }

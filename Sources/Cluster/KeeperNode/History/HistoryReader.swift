@@ -55,10 +55,7 @@ struct HistoryReader: Sendable {
         let stored = try await store.history(list, limit: min(length, list.capacity), before: .now + Self.timeout)
 
         // A write that timed out and was retried may have been stored twice.
-        var seen: Set<[UInt8]> = []
-        let distinct = stored.filter { seen.insert($0).inserted }
-
-        let entries = distinct.compactMap { try? JSON.decode(HistoryEntry.self, from: $0) }
+        let entries = stored.withoutDuplicates.compactMap { try? JSON.decode(HistoryEntry.self, from: $0) }
         return entries.sorted { $0.atMs > $1.atMs }
     }
 }

@@ -57,6 +57,6 @@ extension DirectoryChange {
 
     private static func list(_ keys: [String]) -> Localized {
         guard !keys.isEmpty else { return Localized(verbatim: "") }
-        return Localized(en: " (\(keys.joined(separator: ", ")))", zh: "（\(keys.joined(separator: "、"))）")
+        return Localized(en: " (\(list: keys))", zh: "（\(list: keys)）")
     }
 }

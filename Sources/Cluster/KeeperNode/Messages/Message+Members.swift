@@ -18,13 +18,12 @@ extension Message {
     }
 
     static func nodesCrashing(_ nodes: [NodeName], count: Int) -> Message {
-        let names = nodes.map(\.rawValue)
-        return Message(
+        Message(
             code: "node-crashing",
             severity: .critical,
             summary: Localized(
-                en: "wxkeeper has crashed \(count) times in the last hour, on \(names.joined(separator: ", "))",
-                zh: "最近一小时内 wxkeeper 崩溃了 \(count) 次，涉及节点 \(names.joined(separator: "、"))"
+                en: "wxkeeper has crashed \(count) times in the last hour, on \(list: nodes)",
+                zh: "最近一小时内 wxkeeper 崩溃了 \(count) 次，涉及节点 \(list: nodes)"
             ),
             advice: Localized(
                 en: """

@@ -8,8 +8,8 @@ extension Message {
             code: "secret-swapped-early",
             severity: .critical,
             summary: Localized(
-                en: "the cluster.secret of node \(node) is missing on these nodes: \(list(lacking))",
-                zh: "节点 \(list(lacking)) 没有配置节点 \(node) 所用的 cluster.secret"
+                en: "the cluster.secret of node \(node) is missing on these nodes: \(list: lacking)",
+                zh: "节点 \(list: lacking) 没有配置节点 \(node) 所用的 cluster.secret"
             ),
             advice: Localized(
                 en: "add it there as cluster.secondary-secret and restart them. Do this on every node before swapping",
@@ -98,8 +98,8 @@ extension SecondarySecretStatus {
     package var advice: Localized? {
         guard lacking.isEmpty else {
             return Localized(
-                en: "if it is the new secret, do not swap until these nodes have it too: \(list(lacking))",
-                zh: "如果它是新密钥，请先添加到节点 \(list(lacking))，然后才能对调"
+                en: "if it is the new secret, do not swap until these nodes have it too: \(list: lacking)",
+                zh: "如果它是新密钥，请先添加到节点 \(list: lacking)，然后才能对调"
             )
         }
         guard needs.isEmpty else { return nil }
@@ -131,18 +131,18 @@ extension SecondarySecretStatus.Need {
             )
         case .writers(let nodes):
             Localized(
-                en: "these nodes write with it, so finish the swap: \(list(nodes))",
-                zh: "节点 \(list(nodes)) 正在用它写入，请在所有节点上完成对调"
+                en: "these nodes write with it, so finish the swap: \(list: nodes)",
+                zh: "节点 \(list: nodes) 正在用它写入，请在所有节点上完成对调"
             )
         case .absentMembers(let nodes):
             Localized(
-                en: "these members are absent, so start them or run `wxkeeper node remove`: \(list(nodes))",
-                zh: "节点 \(list(nodes)) 不在线，请启动，或用 `wxkeeper node remove` 移除"
+                en: "these members are absent, so start them or run `wxkeeper node remove`: \(list: nodes)",
+                zh: "节点 \(list: nodes) 不在线，请启动，或用 `wxkeeper node remove` 移除"
             )
         case .data(let nodes):
             Localized(
-                en: "these nodes have not finished re-encrypting the stored data: \(list(nodes))",
-                zh: "节点 \(list(nodes)) 还没有完成数据的重新加密"
+                en: "these nodes have not finished re-encrypting the stored data: \(list: nodes)",
+                zh: "节点 \(list: nodes) 还没有完成数据的重新加密"
             )
         case .passes(let timeLeft):
             Localized(
@@ -151,8 +151,4 @@ extension SecondarySecretStatus.Need {
             )
         }
     }
-}
-
-private func list(_ nodes: [NodeName]) -> String {
-    nodes.map(\.rawValue).joined(separator: ", ")
 }

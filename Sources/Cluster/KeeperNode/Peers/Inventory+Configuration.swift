@@ -19,7 +19,7 @@ extension Inventory {
         for app in apps {
             let settings = app.settings(withSecrets: true).members.filter { !Self.labelKeys.contains($0.key) }
             items[.app(app.id)] = [
-                .secret: Fingerprint(unordered: [app.secret?.reveal() ?? ""]),
+                .secret: Fingerprint(hashing: app.secret?.reveal() ?? ""),
                 .settings: hash(settings.filter { $0.key != "secret" }),
             ]
         }

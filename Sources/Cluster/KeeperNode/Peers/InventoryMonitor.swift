@@ -10,14 +10,14 @@ import Threads
 final class InventoryMonitor: Sendable {
     /// The input for our inventory.
     ///
-    /// The inventory is built on demand, because it is rarely needed and these lists are in memory anyway.
+    /// The inventory is built on demand, because it is rarely needed and the directory is in memory anyway.
     private struct Source {
         let file: Directory
         let digest: Fingerprint
 
         init(_ file: Directory) {
             self.file = file
-            digest = Inventory(apps: file.configuration.apps, clients: file.configuration.clients).digest
+            digest = file.inventory.digest
         }
     }
 
@@ -51,8 +51,7 @@ final class InventoryMonitor: Sendable {
     ///
     /// - Complexity: O(n) in the number of apps and clients.
     var inventory: Inventory {
-        let source = source.withLock { $0.file.configuration }
-        return Inventory(apps: source.apps, clients: source.clients)
+        source.withLock { $0.file }.inventory
     }
 
     /// Switches to the apps and clients in `file`, if a reload or an import has replaced it.
@@ -117,4 +116,8 @@ final class InventoryMonitor: Sendable {
         let differences = ours.differences(from: theirs, of: peer.name)
         return Finding(peer: peer.name, ourDigest: ours.digest, theirDigest: theirs.digest, differences: differences)
     }
+}
+
+extension Directory {
+    fileprivate var inventory: Inventory { Inventory(apps: configuration.apps, clients: configuration.clients) }
 }

@@ -102,6 +102,15 @@ final class ScriptRunner: Sendable {
         try await backgroundLink.connection(before: deadline).run(script, before: deadline)
     }
 
+    /// Like `runInBackground(_:before:)`, but throws an error that is safe to show.
+    func run(_ script: ScriptCall, timeout: Duration) async throws(StoreError) -> ScriptReply {
+        do {
+            return try await runInBackground(script, before: .now + timeout)
+        } catch {
+            throw StoreError(error)
+        }
+    }
+
     // MARK: History
 
     func append(
@@ -175,7 +184,7 @@ final class ScriptRunner: Sendable {
         do {
             try await runInBackground(scripts.withdrawMirror(key, of: app), before: deadline)
         } catch {
-            // Give up on a key that we may no longer touch, or it would block the others for ever.
+            // Give up on a key that we may no longer touch, or it would block the others forever.
             guard error.isDenial else { throw error }
             let connection = try await backgroundLink.connection(before: deadline)
             try await connection.send(["HDEL", scripts.keys.mirrors, key], before: deadline)

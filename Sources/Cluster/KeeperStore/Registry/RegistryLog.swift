@@ -83,10 +83,6 @@ package struct RegistryLog: Sendable {
     }
 
     private func run(_ script: ScriptCall) async throws(StoreError) -> RedisReply {
-        do {
-            return try await runner.runInBackground(script, before: .now + Self.timeout).result
-        } catch {
-            throw StoreError(error)
-        }
+        try await runner.run(script, timeout: Self.timeout).result
     }
 }

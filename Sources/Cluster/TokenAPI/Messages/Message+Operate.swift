@@ -64,13 +64,12 @@ extension Message {
     )
 
     static func unknownMember(_ node: NodeName, members: [NodeName]) -> Message {
-        let names = members.map(\.rawValue)
-        return Message(
+        Message(
             code: "remove-node.unknown",
             severity: .info,
             summary: Localized(
-                en: "there is no node named \(node). The members are \(names.joined(separator: ", "))",
-                zh: "没有名为 \(node) 的节点，现有节点：\(names.joined(separator: "、"))"
+                en: "there is no node named \(node). The members are \(list: members)",
+                zh: "没有名为 \(node) 的节点，现有节点：\(list: members)"
             )
         )
     }

@@ -62,7 +62,7 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
     /// Host names other than `localhost` don't count as private, because they could resolve to anything.
     package var isPrivate: Bool {
         guard let address = IPAddress(host) else { return isLoopback }
-        return Network.allPrivate.contains { $0.contains(address) }
+        return address.isPrivate
     }
 
     /// Whether the host is a specific machine rather than a wildcard (`0.0.0.0`, `0` or `::`).

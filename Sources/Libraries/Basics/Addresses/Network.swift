@@ -44,3 +44,8 @@ package struct Network: Hashable, Sendable, CustomStringConvertible {
         return "\(firstAddress)/\(addressLength - hostBitCount)"
     }
 }
+
+extension IPAddress {
+    /// Whether the address is in `Network.allPrivate`, which includes loopback.
+    package var isPrivate: Bool { Network.allPrivate.contains { $0.contains(self) } }
+}

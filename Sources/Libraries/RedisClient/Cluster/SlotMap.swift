@@ -1,3 +1,5 @@
+import Basics
+
 /// One server's view of a Redis Cluster, parsed from `CLUSTER SLOTS`.
 struct SlotMap {
     struct Server: Hashable {
@@ -50,13 +52,5 @@ struct SlotMap {
 
         let hostName = metadata[field: "hostname"].text
         return Server(id: fields[2].text, host: host, port: Int(port), hostName: hostName.isPlainWord ? hostName : nil)
-    }
-}
-
-extension Array where Element: Hashable {
-    /// The first occurrence of each element, in order.
-    var withoutDuplicates: [Element] {
-        var seen: Set<Element> = []
-        return filter { seen.insert($0).inserted }
     }
 }

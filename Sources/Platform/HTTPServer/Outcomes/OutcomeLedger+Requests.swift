@@ -39,7 +39,3 @@ extension Requester {
         client.isEmpty ? .keyless(address: address.description) : .client(id: client)
     }
 }
-
-extension IPAddress {
-    var isPrivate: Bool { Network.allPrivate.contains { $0.contains(self) } }
-}

@@ -8,7 +8,7 @@ extension App {
 
 extension Directory {
     package func subscriber(_ id: Subscriber.ID) -> Subscriber? {
-        app(id: id.app.rawValue)?.callback?.subscribers.first { $0.id == id }
+        app(id: id.app.rawValue)?.subscribers.first { $0.id == id }
     }
 
     /// Whether the API accepts this URL for a subscriber.

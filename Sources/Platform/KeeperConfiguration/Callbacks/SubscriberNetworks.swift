@@ -4,8 +4,8 @@ import Basics
 ///
 /// Without this limit, an admin key could make a node send requests to anything that it can reach.
 package struct SubscriberNetworks: Equatable, Sendable {
-    private static let privateRanges = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"]
-        .compactMap { Network($0) }
+    /// The private ranges, without loopback.
+    private static let defaultNetworks = Network.allPrivate.filter { !sensitiveRanges.contains($0) }
 
     /// Ranges whose services trust the node's machine.
     ///
@@ -29,7 +29,7 @@ package struct SubscriberNetworks: Equatable, Sendable {
                 value.item(at: index, item).read(.network) { Network($0) }
             }
         } else {
-            networks = value.hasValue ? value.networks() : Self.privateRanges
+            networks = value.hasValue ? value.networks() : Self.defaultNetworks
         }
     }
 

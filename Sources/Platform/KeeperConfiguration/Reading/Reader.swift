@@ -26,11 +26,11 @@ final class Reader {
 
     /// Whether the values came from the API, in which case they must not refer to a file or a variable.
     var isFromAPI = false
-    /// Whether a subscriber may have a URL.
+    /// Whether the given subscriber may use the given URL.
     var allowsSubscriber: (Subscriber.ID, HTTPURL) -> Bool = { _, _ in true }
 
     var storedApps = StoredApps()
-    /// The imported apps that still have an entry.
+    /// The imported apps that are still defined in the file or the environment.
     var ignoredApps: [AppID] = []
     /// The places where clients list an app that is not known.
     var unknownApps: [Problem] = []
@@ -118,12 +118,7 @@ final class Reader {
         let explainedLines = Set(problems.map(\.line))
 
         // A section of the wrong type is rejected again for each key that is read from it.
-        var seen: Set<Problem> = []
-        for error in errors where !explainedLines.contains(error.line) {
-            if seen.insert(error).inserted {
-                problems.append(error)
-            }
-        }
+        problems += errors.withoutDuplicates.filter { !explainedLines.contains($0.line) }
 
         problems.sort { first, second in
             guard let firstLine = first.line else { return false }
