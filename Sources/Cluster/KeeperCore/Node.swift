@@ -194,10 +194,12 @@ package struct Node: Sendable {
         }
     }
 
-    /// See `LostTime`.
+    /// Schedules a check of every credential (see `LostTime`).
+    ///
+    /// Jumps in quick succession share the next round of checks, and are logged only once.
     private mutating func checkCredentials(after jump: ClockJump) {
         let start = max(context.now, nextJumpCheck)
-        if start == context.now {
+        if context.now >= nextJumpCheck {
             context.note(.clockJumped(by: jump.amount))
             nextJumpCheck = start + Schedule.jumpCheckSpacing
             reread(credentials.ids)

@@ -53,7 +53,8 @@ final class MirrorWriter: Sendable {
             pending.formUnion(mirrored)
             return !pending.isEmpty
         }
-        if hasWork || needsCleanup.load(ordering: .relaxed), isLeader {
+        guard isLeader else { return }
+        if hasWork || needsCleanup.load(ordering: .relaxed) {
             wakeUps.continuation.yield()
         }
     }
@@ -145,6 +146,7 @@ final class MirrorWriter: Sendable {
                 return owner != writtenFor
             }
         } catch {
+            // This also runs in clusters that have never used `publish`, where the warning would be confusing.
             if !owners.isEmpty {
                 logger.log(.mirrorWriteFailed(cause: error.message))
             }

@@ -120,7 +120,7 @@ package protocol NodeAPI: Sendable {
 
     /// Sets how many events exist only on each node's disk.
     ///
-    /// A node that was in an earlier call but is left out has none. For any other, the cluster keeps its last count.
+    /// Omitting a node resets its count to zero, but only if this process has reported a count for it before.
     func recordUnqueuedEvents(_ counts: [NodeName: Int])
 
     /// Removes an absent member for the whole cluster, and returns its last status.

@@ -250,8 +250,10 @@ package final class NodeService: Sendable {
         inventories.configure(update.file)
     }
 
+    /// Whether this node has the latest run-time apps, and the same configuration file as its peers.
     private func knowsAllApps() -> Bool {
-        registrar.state.storeError == nil && table.node.peers.allSatisfy { $0.inventoryDigest == inventories.digest }
+        guard registrar.state.storeError == nil else { return false }
+        return table.node.peers.allSatisfy { $0.inventoryDigest == inventories.digest }
     }
 
     private func watchRegistry() async {

@@ -71,8 +71,8 @@ struct Replica: Sendable {
 
     /// Whether the copy has to be written.
     ///
-    /// A cluster node that starts with a copy trusts it. So a node with an admin saves even an empty registry once it
-    /// has synchronized, and no node saves one before that.
+    /// At the next start, having a copy tells a cluster node that it has synchronized before. So it must not save one
+    /// earlier, and if it has an admin, it must then save one even if the registry is empty.
     private var needsSaving: Bool {
         guard state.registry.hasSynchronized else { return false }
         let needsFirstCopy = !hasCopy && follower != nil && state.registry.file.configuration.hasAdmin

@@ -17,7 +17,7 @@ struct SubscriberChanges {
     func origins(ifChanged origin: Subscriber.Origin) -> [String: Subscriber.Origin] {
         var origins: [String: Subscriber.Origin] = [:]
         for subscriber in after {
-            let same = before.first { $0.id.name == subscriber.id.name && $0.destination == subscriber.destination }
+            let same = before.first { $0.id == subscriber.id && $0.destination == subscriber.destination }
             origins[subscriber.id.name] = same?.origin ?? origin
         }
         return origins

@@ -15,12 +15,18 @@ package enum RedisRoute: Equatable, Sendable, CustomStringConvertible {
 
     /// Whether this is a route to a Redis Cluster, where only the keys of one slot can be used.
     package var isCluster: Bool {
-        if case .cluster = self { true } else { false }
+        switch self {
+        case .cluster: true
+        case .address, .sentinel: false
+        }
     }
 
     /// Whether we follow failovers ourselves, rather than relying on whatever is behind a fixed address.
     package var discoversMaster: Bool {
-        if case .address = self { false } else { true }
+        switch self {
+        case .sentinel, .cluster: true
+        case .address: false
+        }
     }
 
     /// The server followed by any sentinels, or the seeds.

@@ -24,6 +24,7 @@ package struct StoredApps: Sendable {
 
     package init() {}
 
+    /// Whether there are definitely no stored apps.
     var isEmpty: Bool { known.isEmpty && !isUnreadable }
 
     /// Whether a client may list an app that is neither configured nor `known`.

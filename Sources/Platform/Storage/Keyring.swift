@@ -100,9 +100,7 @@ package struct Keyring: Sendable, CustomReflectable {
 
     /// Re-encrypts the output of `encryptToBase64` with the primary secret.
     ///
-    /// The length stays the same.
-    ///
-    /// Returns nil unless the text needs a secondary secret.
+    /// Returns text of the same length, or nil unless decrypting it takes a secondary secret.
     package func reencrypted(base64 text: String, context: String) -> String? {
         guard let plaintext = secondary?.decrypt(base64: text, context: context) else { return nil }
         let isCurrent = primary.decrypt(base64: text, context: context) != nil

@@ -101,7 +101,8 @@ extension CredentialKeeper {
     private mutating func handleDeadToken(_ credential: Credential, errcode: Int, _ context: inout NodeContext) {
         // Without the store, a node cannot know whether another one has replaced the token.
         let hasSeenAllCalls = duty(context) == .lead && !credential.isProvisional
-        let hasExpired = credential.expiresAt <= context.now || lostTime?.explainsDeath(at: context.now) == true
+        let mayHaveExpiredInPause = lostTime?.explainsDeath(at: context.now) == true
+        let hasExpired = credential.expiresAt <= context.now || mayHaveExpiredInPause
 
         if liveness.isInDoubt {
             liveness.recordExpectedDeath()

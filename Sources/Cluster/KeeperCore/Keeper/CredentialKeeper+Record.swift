@@ -160,8 +160,8 @@ extension CredentialKeeper {
 
     /// Whether a follower that may have been paused should take its credential's expiry from the record.
     ///
-    /// It may be the store's clock that is wrong, until the leader rewrites the record. So the record can neither
-    /// extend the original lifetime nor end it now.
+    /// The store's clock may be the one that is wrong. So ignore an expiry that would extend the original lifetime, or
+    /// that would leave the leader too little time to correct the record.
     private func correctsLostTime(_ theirs: Credential, of ours: Credential, _ context: NodeContext) -> Bool {
         guard let lostTime, !context.situation.isLeader else { return false }
         guard (theirs.expiresAt - ours.expiresAt).isAbove(Schedule.clockTolerance) else { return false }

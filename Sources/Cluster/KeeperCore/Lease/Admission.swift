@@ -19,6 +19,7 @@ enum Admission {
         } else if reply.hasForeignMembers {
             self = .excluded
         } else if reply.heartbeat == .missing {
+            // The store has been emptied, so the cluster with the other secret is gone.
             self = .undecided
         }
     }

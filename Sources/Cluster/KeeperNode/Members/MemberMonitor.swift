@@ -5,7 +5,7 @@ import KeeperStore
 import Synchronization
 import Threads
 
-/// Keeps this node's `Membership` in step with the store and the disk, and raises its alarms.
+/// Keeps this node's `Membership` in sync with the store and the disk, and raises its alarms.
 ///
 /// Changes are written with a compare-and-set, so only the first node to notice an event adds it to the history.
 final class MemberMonitor: Sendable {
@@ -66,7 +66,7 @@ final class MemberMonitor: Sendable {
         }
     }
 
-    /// Records this node's state and what it has seen, in the store and on the disk, as far as they work.
+    /// Records this node's state and its observations in the store and on disk, or only on disk if the store fails.
     func synchronize() async {
         await enqueue { [self] in
             if case .failure = await commit(observe) {
@@ -79,6 +79,7 @@ final class MemberMonitor: Sendable {
     func recordUnqueuedEvents(_ counts: [NodeName: Int]) {
         let listed = current.roster.entries
         unqueuedEvents.withLock { known in
+            // Keep an explicit zero for a member that is no longer reported, so that its roster entry is reset.
             let cleared = known.filter { listed[$0.key] != nil }.mapValues { _ in 0 }
             known = cleared.merging(counts) { _, count in count }
         }
@@ -88,20 +89,22 @@ final class MemberMonitor: Sendable {
     func remove(_ name: NodeName, isForced: Bool, for client: String) async throws(RemovalRejection) -> MemberStatus {
         await synchronize()
         guard var target = members.first(where: { $0.name == name }) else { throw .unknown }
+        guard target.state != .up else { throw .running }
         // A node that is cut off from Redis counts as lost, but may still be serving.
-        guard target.state != .up, await peers.inventoryDigest(of: target.member) == nil else { throw .running }
+        let isResponding = await peers.inventoryDigest(of: target.member) != nil
+        guard !isResponding else { throw .running }
 
         target.unqueuedEvents = unqueuedEvents.withLock { $0[name] } ?? target.unqueuedEvents
         guard target.unqueuedEvents == 0 || isForced else { throw .holdsEvents(count: target.unqueuedEvents) }
 
-        let outcome = await enqueue { [self] in
+        let result = await enqueue { [self] in
             await commit { membership in
                 let isRemoved = membership.roster.remove(name, at: clock.now + membership.storeOffset)
                 return isRemoved ? [.nodeRemoved(name, by: client)] : []
             }
         }
-        guard let outcome else { throw .storeFailed(.closed) }
-        try outcome.mapError(RemovalRejection.storeFailed).get()
+        guard let result else { throw .storeFailed(.closed) }
+        if case .failure(let error) = result { throw .storeFailed(error) }
         guard removed.contains(name) else { throw .running }
 
         await store.deleteHeartbeat(of: name)
@@ -171,8 +174,13 @@ final class MemberMonitor: Sendable {
         for event in events {
             reporter.auditAndRecord(HistoryEntry(event), at: clock.now + next.storeOffset)
         }
-        if next.roster != saved.withLock({ $0 }), await store.writeFile(JSON.encode(next.roster)) {
-            saved.withLock { $0 = next.roster }
+        await save(next.roster)
+    }
+
+    private func save(_ roster: Roster) async {
+        guard roster != saved.withLock({ $0 }) else { return }
+        if await store.writeFile(JSON.encode(roster)) {
+            saved.withLock { $0 = roster }
         }
     }
 

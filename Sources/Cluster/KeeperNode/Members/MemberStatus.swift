@@ -6,7 +6,7 @@ package struct MemberStatus: Equatable, Sendable {
         case up
         /// It shut down gracefully.
         case stopped
-        /// It crashed, hangs or cannot reach Redis.
+        /// It has crashed, is hung or cannot reach Redis.
         case lost
     }
 

@@ -3,9 +3,9 @@ import KeeperCore
 
 /// One node's view of the members: the shared `Roster`, and what the node concludes from the heartbeats.
 struct Membership {
-    /// A node that has been silent for this long is watched on our own clock for the rest of `Schedule.missingAfter`.
+    /// After this much silence, we time the rest of `Schedule.missingAfter` on our own clock.
     ///
-    /// The store's figure is not enough, because every node looks silent after an outage, data loss or a clock jump.
+    /// The store alone cannot tell, because every node looks silent after an outage, data loss or a clock jump.
     private static let suspectAfter = Duration.seconds(2)
 
     var roster: Roster
@@ -13,7 +13,7 @@ struct Membership {
     var storeOffset: Duration
     /// Whether this process has registered in the store's copy.
     ///
-    /// Until then, another process with our name is our predecessor. Afterwards it is a duplicate, which is no crash.
+    /// Until then, another process with our name is our predecessor. Afterwards it is a duplicate, not a crash.
     var hasRegistered = false
 
     private var silentSince: [Incarnation: Instant] = [:]
@@ -52,10 +52,14 @@ struct Membership {
     }
 
     private mutating func recordCrashes(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
-        node.members.filter(\.hasCrashed).map(\.member).compactMap { member in
+        var events: [HistoryEvent] = []
+        for member in node.members.filter(\.hasCrashed).map(\.member) {
             let isNew = roster.recordExit(of: member.name, incarnation: member.incarnation, at: now + storeOffset)
-            return isNew ? .nodeCrashed(member.name) : nil
+            if isNew {
+                events.append(.nodeCrashed(member.name))
+            }
         }
+        return events
     }
 
     private mutating func recordLosses(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
@@ -63,9 +67,9 @@ struct Membership {
         silentSince = [:]
         guard node.isStoreReachable else { return [] }
 
-        let heard = node.members.filter { $0.silence < Self.suspectAfter }.map(\.member.name)
+        let alive = node.members.filter { $0.silence < Self.suspectAfter }.map(\.member.name)
         var events: [HistoryEvent] = []
-        for (name, entry) in roster.entries where entry.phase == .running && !heard.contains(name) {
+        for (name, entry) in roster.entries where entry.phase == .running && !alive.contains(name) {
             let since = previous[entry.incarnation] ?? now - Self.suspectAfter
             if now - since < Schedule.missingAfter {
                 silentSince[entry.incarnation] = since
@@ -107,6 +111,7 @@ struct Membership {
             state: .up
         )
         status.member.version = entry.version
+        // An age is negative if the store's clock has gone back.
         status.crashAges = entry.crashes.map { time - $0.noticedAt }.filter { !$0.isAbove(MemberStatus.crashWindow) }
         guard entry.phase != .running else { return status }
 

@@ -20,7 +20,7 @@ struct Roster: Equatable, Codable {
         let incarnation: Incarnation
         let address: String
         let version: String?
-        /// Only the node itself raises this, so it can correct whatever other nodes have concluded about it.
+        /// Only the node itself increments this, so it can correct whatever other nodes have concluded about it.
         let generation: Int
         var phase: Phase
         var changedAt: Instant
@@ -31,6 +31,7 @@ struct Roster: Equatable, Codable {
         /// Counts the changes to `unqueuedEvents`.
         var revision = 0
 
+        /// Decides which of two entries for the same node is newer.
         fileprivate var rank: (Int, Incarnation, Int, Int) { (generation, incarnation, phase.rawValue, revision) }
     }
 
@@ -39,7 +40,7 @@ struct Roster: Equatable, Codable {
         let noticedAt: Instant
     }
 
-    /// Containers may start with a new name every time.
+    /// The roster needs a limit, because containers may start with a new name every time.
     static let maxEntries = 128
     private static let maxCrashesPerNode = 20
 
@@ -73,7 +74,7 @@ struct Roster: Equatable, Codable {
         trim()
     }
 
-    /// Records that a process is gone, and returns whether that is a crash that nobody has recorded yet.
+    /// Records that a process is gone, and returns whether that is a newly discovered crash.
     mutating func recordExit(of name: NodeName, incarnation: Incarnation, at time: Instant) -> Bool {
         guard var entry = entries[name], entry.incarnation == incarnation, !entry.phase.hasEnded else { return false }
         entry.phase = .crashed

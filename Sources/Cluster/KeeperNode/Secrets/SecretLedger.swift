@@ -15,28 +15,29 @@ package struct SecretLedger: Equatable, Codable, Sendable {
     package private(set) var use: SecretUse
     /// Whether a node is known to have written with the secondary secret since the last complete sweep.
     var hasSecondaryData = false
-    /// Whether the ledger was saved at shutdown, and so covers every pass that the node has issued.
+    /// True only if the ledger was saved at shutdown, after the node had stopped issuing passes.
     var coversAllPasses = false
 
     /// Creates the ledger of a node that is starting with `secrets`.
     ///
     /// - Parameters:
     ///   - last: The ledger of the previous run, or nil if there is none.
-    ///   - passExpiry: When a pass that was issued just now would expire. It is assumed wherever the past is unknown.
+    ///   - passExpiry: When a pass issued now would expire. This is the worst case for any unrecorded passes.
     init(_ secrets: SecretUse, after last: SecretLedger?, passExpiry: Int) {
         use = secrets
-        if let last {
-            recordPasses(last.use.passExpiries)
-            if !last.coversAllPasses {
-                recordPasses([last.use.primary: passExpiry])
+        guard let last else {
+            if let secondary = secrets.secondary {
+                recordPasses([secondary: passExpiry])
             }
+            return
+        }
+
+        recordPasses(last.use.passExpiries)
+        if !last.coversAllPasses {
+            recordPasses([last.use.primary: passExpiry])
         }
 
         guard let secondary = secrets.secondary else { return }
-        guard let last else {
-            recordPasses([secondary: passExpiry])
-            return
-        }
         let isSwap = last.use.primary == secondary
         let isSweepUnfinished = last.use.secondary == secondary && last.hasSecondaryData
         hasSecondaryData = isSwap || isSweepUnfinished
@@ -50,11 +51,12 @@ package struct SecretLedger: Equatable, Codable, Sendable {
 
     /// Whether starting with `next` would continue a rotation without a secret that stored data still needs.
     ///
-    /// Replacing every secret is not a rotation. It is the only way to go on after the secret was lost.
+    /// Replacing every secret is not a rotation. It is the only way to recover from a lost secret.
     package func losesData(with next: SecretUse) -> Bool {
         guard let secondary = use.secondary else { return false }
-        if next.accepts(secondary) { return !next.accepts(use.primary) }
-        return next.accepts(use.primary) && hasSecondaryData
+        let keepsOnlyPrimary = next.accepts(use.primary) && !next.accepts(secondary)
+        let keepsOnlySecondary = next.accepts(secondary) && !next.accepts(use.primary)
+        return keepsOnlySecondary || (keepsOnlyPrimary && hasSecondaryData)
     }
 
     /// Whether starting with `next` may invalidate passes that have not expired.

@@ -107,7 +107,8 @@ package actor SecretRotator {
     private func recordPasses() {
         if let expiry = latestPassExpiry() {
             let step = Self.expiryStepSeconds
-            ledger.recordPasses([ledger.use.primary: (expiry / step + 1) * step])
+            let roundedUp = (expiry / step + 1) * step
+            ledger.recordPasses([ledger.use.primary: roundedUp])
         }
         for secrets in node.state.members.compactMap(\.member.secrets) {
             ledger.recordPasses(secrets.passExpiries)
@@ -132,6 +133,7 @@ package actor SecretRotator {
             hasReencrypted = false
         }
 
+        // A sweep that replaced values is repeated without this pause, to confirm that none are left.
         if hasReencrypted || sweepError != nil {
             nextSweep = .now + max(Self.minRecheckPause, start.duration(to: .now) * Self.recheckPauseFactor)
         }

@@ -108,7 +108,7 @@ package final class RedisStore: Store {
     /// Releases the lease of a node whose process has ended, and tells the other nodes if it ended in a crash.
     package func releaseAfterExit(of node: NodeName, before deadline: ContinuousClock.Instant) async throws(StoreError)
     {
-        // The mark comes first, so that the next leader sees it. The lease matters more, so a failure is ignored.
+        // Mark the crash first, so that the next leader sees it. Release the lease even if that fails.
         _ = try? await runner.runInBackground(runner.scripts.markCrashed(node), before: deadline)
         _ = try await perform(.release(node), before: deadline)
     }

@@ -112,6 +112,7 @@ local function renewOrTakeLease(me, takesReleased, expiredEpoch, expiredBeat, hi
 end
 
 -- Returns { name, silence, encrypted member, has crashed } for each node, and deletes the nodes not seen for a day.
+-- An entry is 'TIME MEMBER', or 'TIME! MEMBER' after `markCrashed`.
 local function readNodes()
   if checkType(nodesKey, 'hash') and redis.call('HLEN', nodesKey) > MAX_NODES then redis.call('UNLINK', nodesKey) end
   local nodes, fields = {}, redis.call('HGETALL', nodesKey)

@@ -168,10 +168,12 @@ import Threads
 
 extension RedisError {
     fileprivate var isConnectionFailure: Bool {
-        if case .cannotConnect = self { true } else { false }
+        guard case .cannotConnect = self else { return false }
+        return true
     }
 
     fileprivate var isWrongHost: Bool {
-        if case .cannotConnect(_, .tls(.wrongHost)) = self { true } else { false }
+        guard case .cannotConnect(_, .tls(.wrongHost)) = self else { return false }
+        return true
     }
 }

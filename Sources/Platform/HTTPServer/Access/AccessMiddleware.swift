@@ -48,8 +48,8 @@ struct AccessMiddleware: RouterMiddleware {
     }
 
     private static func session(of request: Request) -> Gatekeeper.Session? {
-        guard let proof = request.headers[Sessions.proofHeader], let cookie = request.cookies[Sessions.cookieName]
-        else { return nil }
+        guard let proof = request.headers[Sessions.proofHeader] else { return nil }
+        guard let cookie = request.cookies[Sessions.cookieName] else { return nil }
         return Gatekeeper.Session(cookie: cookie.value, proof: proof)
     }
 

@@ -2,7 +2,7 @@ import Alarms
 import HTTPTypes
 import Hummingbird
 
-/// Notes the requests that `node.public` has no route for, so that operators learn of a client that uses this port.
+/// Marks unmatched requests on `node.public` as failed, so that a client on the wrong port raises an alarm.
 struct PublicPortMiddleware: RouterMiddleware {
     @concurrent
     func handle(

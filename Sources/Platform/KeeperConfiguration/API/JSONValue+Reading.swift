@@ -41,7 +41,7 @@ extension JSONValue {
     package func check(asApp id: AppID, after patch: JSONValue, in directory: Directory) throws(ConfigurationError) {
         let section = section(named: id.rawValue, in: "appid")
         section.reader.allowsSubscriber = directory.allowsSubscriber
-        // The file may have taken one of the app's mirror keys since. That must not prevent unrelated changes.
+        // An app in the file may now use one of this app's mirror keys. That must not block unrelated changes.
         let setsMirrors = patch.members["publish"] != nil
         for other in directory.configuration.apps where setsMirrors && other.id != id {
             for mirror in other.mirrors {

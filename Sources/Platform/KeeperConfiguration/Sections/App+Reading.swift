@@ -58,9 +58,10 @@ extension App {
         let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil)
         let api = section.key("api", or: takesVariables ? "WXKEEPER_API" : nil)
         let chosenAPI = api.choice(of: API.allCases)
+        let needsToken = chosenAPI != .withoutToken
 
-        self.init(id: Self.id(in: appid), secret: secret.required(if: chosenAPI != .withoutToken).secret())
-        hasToken = chosenAPI != .withoutToken
+        self.init(id: Self.id(in: appid), secret: secret.required(if: needsToken).secret())
+        hasToken = needsToken
         appid.requireUnique(id.rawValue, among: .apps)
         name = Self.displayName(section.key("name")) ?? name
 
@@ -97,8 +98,8 @@ extension App {
     }
 
     private static func forbidTokenSettings(in section: ConfigNode) {
-        for list in ["tickets", "js-domains", "publish"].map({ section.key($0) }) where !list.list().isEmpty {
-            list.reject(found: .keyWithoutEffect, allowed: .appWithToken)
+        for name in ["tickets", "js-domains", "publish"] where !section.key(name).list().isEmpty {
+            section.key(name).reject(found: .keyWithoutEffect, allowed: .appWithToken)
         }
     }
 

@@ -15,7 +15,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var redisBudget: Int
     /// Authenticates nodes to each other and encrypts the tokens in Redis.
     package var secret: Secret
-    /// Set during a rotation.
+    /// The new or the old secret, while `secret` is being rotated.
     ///
     /// It is accepted wherever `secret` is, but never encrypts or signs.
     package var secondarySecret: Secret?

@@ -42,6 +42,7 @@ extension RedisConnection {
 
         // If Redis does not know the digest, nothing has run, so it is safe to retry with the source.
         guard case .error(let text) = reply, text.hasPrefix("NOSCRIPT") else { return try reply.get() }
-        return try await send(["EVAL", script.source] + command.dropFirst(2), before: deadline)
+        let keysAndArguments = command.dropFirst(2)
+        return try await send(["EVAL", script.source] + keysAndArguments, before: deadline)
     }
 }

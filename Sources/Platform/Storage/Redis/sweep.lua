@@ -43,6 +43,7 @@ local function compareAndSet(name, old, new)
   end
 end
 
+-- Takes a name, the old value and the new value for each entry.
 function scripts.replace()
   for index = 2, #ARGV, 3 do compareAndSet(unpack(ARGV, index, index + 2)) end
   return {}

@@ -123,7 +123,7 @@ struct RedisCheck {
             try await runner.subscribeToHints {}
             return false
         } catch {
-            // twemproxy closes the connection instead of replying.
+            // twemproxy closes the connection instead of replying, which the client reports as a timeout.
             return error.isDenial || error == .timedOut
         }
     }
