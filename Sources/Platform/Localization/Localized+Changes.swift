@@ -20,7 +20,7 @@ extension Localized {
     package static func howToChange(with command: String) -> Localized {
         Localized(
             en: " (use the console or `wxkeeper \(command)`; if it is defined in the file, edit that and reload)",
-            zh: "（在控制台修改，或执行 `wxkeeper \(command)`；来自配置文件的，请修改文件后重新加载）"
+            zh: "（在控制台修改，或执行 `wxkeeper \(command)`；如果写在配置文件里，请修改文件后重新加载）"
         )
     }
 

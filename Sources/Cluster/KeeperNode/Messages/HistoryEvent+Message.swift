@@ -123,9 +123,9 @@ extension HistoryEvent {
                 zh: "原 leader\(optional: previous, prefix: " ") 崩溃"
             )
         case .nodeCrashed:
-            Localized(en: "its process ended without shutting down", zh: "进程没有正常退出")
+            Localized(en: "its process ended without a clean shutdown", zh: "进程没有正常退出")
         case .nodeLost:
-            Localized(en: "it has crashed, hangs or cannot reach Redis", zh: "可能已崩溃、卡死或连不上 Redis")
+            Localized(en: "it has crashed, is hung or cannot reach Redis", zh: "可能已崩溃、卡死或连不上 Redis")
         case .resigned(let resignation):
             resignation.reason
         case .fetched(_, let cause, _), .fetchFailed(_, let cause, _, _):

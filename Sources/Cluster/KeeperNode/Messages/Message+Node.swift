@@ -160,7 +160,7 @@ extension Message {
         code: "clock-jumped",
         severity: .warning,
         summary: Localized(
-            en: "the time of day has jumped, so all tokens are being checked",
+            en: "the wall clock has jumped, so all tokens are being checked",
             zh: "检测到时间跳变，正在校验所有 token"
         )
     )

@@ -56,11 +56,11 @@ extension Message {
         code: "passes-invalidated",
         severity: .warning,
         summary: Localized(
-            en: "cluster.secondary-secret was removed before the passes that it signed have expired",
-            zh: "cluster.secondary-secret 已被移除，但它签发的通行证还没有全部过期"
+            en: "cluster.secondary-secret was removed while passes signed with it were still valid",
+            zh: "cluster.secondary-secret 已被移除，但用它签发的通行证还没有全部过期"
         ),
         consequence: Localized(
-            en: "they now get errcode 42001, on which most SDKs fetch a new pass",
+            en: "they now get errcode 42001, which makes most SDKs fetch a new pass",
             zh: "使用这些通行证会返回 42001，多数 SDK 会自动重新获取"
         )
     )
@@ -142,12 +142,12 @@ extension SecondarySecretStatus.Need {
         case .data(let nodes):
             Localized(
                 en: "these nodes have not finished re-encrypting the stored data: \(list: nodes)",
-                zh: "节点 \(list: nodes) 还没有完成数据的重新加密"
+                zh: "节点 \(list: nodes) 的数据还没有重新加密完"
             )
         case .passes(let timeLeft):
             Localized(
-                en: "passes that it signed may be in use for another \(timeLeft)",
-                zh: "它签发的通行证最多还有 \(timeLeft)过期"
+                en: "passes signed with it may be in use for another \(timeLeft)",
+                zh: "用它签发的通行证最迟 \(timeLeft)后全部过期"
             )
         }
     }

@@ -95,7 +95,7 @@ extension Message {
                 zh: "有 \(count) 个未投递的事件只保存在节点 \(node) 上"
             ),
             advice: Localized(
-                en: "start it and let it deliver them, or give them up with `wxkeeper node remove \(node) --force`",
+                en: "start it and let it deliver them, or discard them with `wxkeeper node remove \(node) --force`",
                 zh: "请启动该节点，等事件投递完再移除；确定放弃这些事件，请执行 `wxkeeper node remove \(node) --force`"
             )
         )

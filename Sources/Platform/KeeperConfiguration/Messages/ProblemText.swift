@@ -49,7 +49,7 @@ extension ProblemText {
     )
 
     package static let adminHasAllApps = ProblemText(
-        en: "this list is ignored, because an admin has all apps. Remove the list, or the admin permission",
+        en: "this list is ignored, because an admin can access every app. Remove the list or the admin permission",
         zh: "管理员可以访问所有应用，该列表不起作用；请删除列表，或去掉 admin 权限"
     )
 

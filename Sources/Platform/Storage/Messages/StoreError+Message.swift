@@ -86,7 +86,7 @@ extension ConnectionFailure {
                 code: "no-cluster-server",
                 severity: .info,
                 summary: Localized(
-                    en: "no Redis Cluster server responds: \(cause.message)",
+                    en: "no Redis Cluster server is responding: \(cause.message)",
                     zh: "Redis Cluster 的节点都没有响应：\(cause.message)"
                 ),
                 advice: Localized(

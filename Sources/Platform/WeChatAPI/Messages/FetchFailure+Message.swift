@@ -124,7 +124,7 @@ extension FetchFailure {
                 severity: .info,
                 summary: Localized(
                     en: "the app has just been removed or moved to another account",
-                    zh: "该应用刚从配置中移除，或已改用其他账号"
+                    zh: "该应用刚被删除，或已改用其他账号"
                 )
             )
         }
