@@ -95,12 +95,15 @@ final class Reader {
 
     /// Runs `read`, and discards its problems and the unique values that it claimed.
     ///
-    /// The keys and variables that it read stay known.
+    /// The keys and variables that it read stay known. Warnings about exposed secrets are kept too.
     func ignoring(_ read: () -> Void) {
         let before = (errors: errors, warnings: warnings, uniqueValues: uniqueValues)
         read()
+        let exposures = warnings.dropFirst(before.warnings.count).filter {
+            $0.explanation == .publicConfiguration || $0.explanation == .publicSecretFile
+        }
         errors = before.errors
-        warnings = before.warnings
+        warnings = before.warnings + exposures
         uniqueValues = before.uniqueValues
     }
 
