@@ -8,7 +8,7 @@ announce() {
     printf '==> [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1" >&2
 }
 
-echo "The first build takes 9 minutes or a little more on two cores. Later starts take seconds." >&2
+echo "The first build takes 5 to 15 minutes on two cores. Later starts take seconds." >&2
 
 announce "Step 1 of 4: fetching the dependencies"
 deploy/scripts/install.sh

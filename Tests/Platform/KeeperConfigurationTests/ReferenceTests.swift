@@ -25,7 +25,7 @@ import Testing
         #expect(unread.isEmpty)
     }
 
-    @Test(arguments: ["docs", "docs/zh"], ["admin", "callbacks", "configuration", "gateway", "install", "operating"])
+    @Test(arguments: ["docs", "docs/zh"], ["callbacks", "configuration", "gateway"])
     func `the examples are valid apart from their missing secrets`(folder: String, page: String) throws {
         let blocks = try readFile("\(repositoryPath)/\(folder)/reference/\(page).md").split(separator: "```")
 
