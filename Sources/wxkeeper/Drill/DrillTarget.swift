@@ -33,7 +33,7 @@ struct DrillTarget {
     ///
     /// Unless the drill `willStepDown`, the cluster's problems are only printed as warnings.
     init(_ remote: RemoteOptions, willStepDown: Bool) async throws {
-        let overview = try await Self.statusPage(at: remote, query: ["sort": "state"]).status
+        let overview = try await Self.overview(at: remote)
         if willStepDown {
             guard overview.obstacles.isEmpty else {
                 throw CommandError(.failed, DrillPhrase.notStarted(overview.obstacles))
@@ -57,6 +57,16 @@ struct DrillTarget {
             reads.append(Read(app: app, request: exchange.request))
         }
         self.reads = reads
+    }
+
+    /// Reads the status, giving the heartbeats a few seconds to catch up with a recent import or reload.
+    private static func overview(at remote: RemoteOptions) async throws -> ClusterStatus {
+        var status = try await statusPage(at: remote, query: ["sort": "state"]).status
+        for _ in 1...maxStatusRetries where status.hasDifferingNodes {
+            try await Task.sleep(for: .seconds(1))
+            status = try await statusPage(at: remote, query: ["sort": "state"]).status
+        }
+        return status
     }
 
     /// Asks each node behind the URL to ping the other nodes.

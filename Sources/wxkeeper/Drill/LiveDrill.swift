@@ -129,9 +129,10 @@ final class LiveDrill: Sendable {
         let client = clients[number % clients.count]
         let round = number / clients.count
         let read = target.reads[round % target.reads.count]
+        let request = remote.repeating(read.request)
 
         let start = now
-        let outcome = await TokenRead.Outcome { try await client.send(read.request, timeout: TokenRead.timeout) }
+        let outcome = await TokenRead.Outcome { try await client.send(request, timeout: TokenRead.timeout) }
         record { $0.add(TokenRead(app: read.app, start: start, end: now, outcome: outcome)) }
     }
 
@@ -142,7 +143,7 @@ final class LiveDrill: Sendable {
     }
 
     private func pollStatus() async {
-        guard let status: ClusterStatus = await poll(target.statusRequest) else { return }
+        guard let status: ClusterStatus = await poll(remote.repeating(target.statusRequest)) else { return }
         record { $0.add(status, at: now) }
     }
 

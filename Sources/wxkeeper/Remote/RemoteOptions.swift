@@ -74,6 +74,20 @@ struct RemoteOptions: ParsableArguments {
         return try await send(request, to: target, timeout: Self.getTimeout + wait)
     }
 
+    /// Prepares the request of an `Exchange` to be sent again.
+    ///
+    /// A generated key is left out while its node is down, because any user could be listening on the port.
+    func repeating(_ request: CurlRequest) -> CurlRequest {
+        let usesGeneratedKey = keyFile == nil && ProcessEnvironment.value(of: "WXKEEPER_KEY") == nil
+        guard usesGeneratedKey else { return request }
+        let node = LocalNode(stateDirectory: stateDirectory)
+        if let url = try? nodeURL(), node?.trustedURL(for: url) != nil { return request }
+
+        var request = request
+        request.headers["Authorization"] = nil
+        return request
+    }
+
     /// Posts a JSON object.
     func post(_ path: String, body: [String: String] = [:]) async throws -> CurlResponse {
         try await change("POST", path, body: JSON.encode(body))
@@ -136,6 +150,10 @@ struct RemoteOptions: ParsableArguments {
         }
     }
 
+    private var stateDirectory: String {
+        ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? NodeSettings.defaultState(ProcessEnvironment.variables)
+    }
+
     private var headers: [String: String] {
         ["Accept-Language": Language.user.rawValue, "Content-Type": "application/json"]
     }
@@ -150,8 +168,6 @@ struct RemoteOptions: ParsableArguments {
             return Target(url: url, keys: [try Secret(word: key.trimmed, source: "WXKEEPER_KEY")])
         }
 
-        let defaultStateDirectory = NodeSettings.defaultState(ProcessEnvironment.variables)
-        let stateDirectory = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? defaultStateDirectory
         let holders: [DefaultKey.Holder] = [.admin, .programs]
         let keys = try holders.compactMap { try DefaultKey($0, stateDirectory: stateDirectory).load() }
         guard !keys.isEmpty else { throw CommandError(.usage, RemotePhrase.noKey) }

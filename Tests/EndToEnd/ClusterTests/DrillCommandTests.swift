@@ -19,6 +19,8 @@ import Testing
             $0.clients = ["{ id: drill, key: { value: \(key) }, apps: [\(classic)], can: [read, observe, operate] }"]
         } do: { cluster in
             let issuedBefore = cluster.issuedTokens
+            // For a moment after an import, the heartbeats still say that the nodes differ.
+            try await cluster.front.using(key: cluster.plan.adminKey).run("app", "import", classic).checked()
             for front in cluster.fronts {
                 let output = try await front.using(key: key).run("drill", "--json").checked()
 

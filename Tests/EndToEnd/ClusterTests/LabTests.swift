@@ -68,6 +68,7 @@ import WeChatSimulator
             #expect(output.contains(/campaign .*template\/send +[\d,]{3,}/))
             #expect(output.contains("10.0.3.22"))
             #expect(output.contains("echo: hello"))
+            #expect(output.contains("The drill passed"))
             try await demo.waitFor("has exited")
 
             #expect(try await hasProcessMatching(sandbox.path))

@@ -25,7 +25,7 @@ struct LiveDrillTests {
 
     @Test func onlyAHealthyAndUniformClusterMayBeDrilled() {
         let faults: [String: (inout ClusterStatus) -> Void] = [
-            "on fire": { $0.problems = [.init(level: "critical", summary: "on fire")] },
+            "on fire": { $0.problems = [.init(code: "fire", level: "critical", summary: "on fire")] },
             "Redis": { $0.redis = "rejecting" },
             "no leader": { $0.leader = nil },
             "in doubt": { $0.apps[0].state = "in-doubt" },

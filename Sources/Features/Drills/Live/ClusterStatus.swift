@@ -5,6 +5,7 @@ package import Localization
 /// `StatusDocument` describes the fields. Importing it would link the whole server into the laboratory.
 package struct ClusterStatus: Decodable, Sendable {
     struct Problem: Decodable {
+        var code: String
         var level: String
         var summary: String
     }
@@ -32,6 +33,8 @@ package struct ClusterStatus: Decodable, Sendable {
 
     /// Every token is served from the same table, so reading more apps would only add rows to the usage statistics.
     private static let maxAppsToRead = 10
+    /// The critical problems that are about individual programs, and which a failover cannot make worse.
+    private static let programProblems: Set = ["requests-failing", "quota-exceeded", "subscriber-blocked"]
 
     var problems: [Problem]
     var leader: String?
@@ -44,6 +47,9 @@ package struct ClusterStatus: Decodable, Sendable {
 
     /// The number of running nodes.
     package var nodeCount: Int { nodes.count }
+
+    /// Whether the nodes' last heartbeats reported different apps or clients.
+    package var hasDifferingNodes: Bool { Set(nodes.map(\.configuration)).count > 1 }
 
     /// The number of pages in the list of apps.
     package var pageCount: Int { listing.pages }
@@ -62,7 +68,8 @@ package struct ClusterStatus: Decodable, Sendable {
     /// The apps must be sorted by state, so that any unhealthy token is on this page. A warning that has no bearing on
     /// a failover, such as a certificate that expires next week, is not an obstacle.
     package var obstacles: [Localized] {
-        var obstacles = problems.filter { $0.level == "critical" }.map { Localized(verbatim: $0.summary) }
+        let blocking = problems.filter { $0.level == "critical" && !Self.programProblems.contains($0.code) }
+        var obstacles = blocking.map { Localized(verbatim: $0.summary) }
         if redis == "unreachable" || redis == "rejecting" {
             obstacles.append(Localized(en: "Redis is unavailable", zh: "Redis 不可用"))
         } else if leader == nil {
@@ -89,7 +96,7 @@ package struct ClusterStatus: Decodable, Sendable {
         for node in nodes where node.wechat != "healthy" {
             obstacles.append(Localized(en: "node \(node.name) cannot reach WeChat", zh: "节点 \(node.name) 连不上微信"))
         }
-        if Set(nodes.map(\.configuration)).count > 1 {
+        if hasDifferingNodes {
             obstacles.append(Localized(en: "the nodes' apps or clients differ", zh: "各节点的应用或客户端不一致"))
         }
         if Set(nodes.map(\.version)).count > 1 {

@@ -30,7 +30,7 @@ struct DemoGreeting: Localizable {
         )
         let steps = [
             introduction, scenario, prepareShell, findCulprit, findOldKey, addClient, readToken, reportToken,
-            sendMessage, pushToBot, killLeader, footer,
+            sendMessage, pushToBot, runDrill, killLeader, footer,
         ]
         let paragraphs = steps.map { $0.text(in: language) }
         return "\n" + paragraphs.joined(separator: "\n\n") + "\n"
@@ -153,6 +153,13 @@ struct DemoGreeting: Localizable {
                 export CALLBACK_TOKEN=\(bot.accountKeys.token) CALLBACK_AES_KEY=\(bot.accountKeys.aesKey ?? "")
                 wxkeeper-lab push \(bot.callbackURL(in: cluster)) hello
                 """
+        )
+    }
+
+    private var runDrill: Localized {
+        step(
+            Localized(en: "Run a ten-second drill, as you would in production.", zh: "做一次演练（约 10 秒），生产环境也用这条命令"),
+            commands: cluster.nodes.count > 1 ? "wxkeeper drill" : "wxkeeper drill --watch 10s"
         )
     }
 
