@@ -35,15 +35,41 @@ import WeChatSimulator
         }
     }
 
-    @Test(arguments: [("10.0.0.7", true), ("203.0.113.7", false)])
+    @Test(arguments: [
+        (["X-Forwarded-For: 10.0.0.7"], true),
+        (["X-Forwarded-For: 10.0.0.7, 10.0.0.2"], true),
+        (["X-Forwarded-For: 203.0.113.7"], false),
+        (["X-Forwarded-For: 203.0.113.7, 10.0.0.2"], false),
+        (["X-Forwarded-For: 10.0.0.2", "Forwarded: for=unknown"], false),
+    ])
     func `a wrong secret can reach the webhook only from a private address`(
-        address: String,
+        headers: [String],
         canReach: Bool
     ) async throws {
         try await TestServer.with { node in
-            _ = try await node.get(Self.dropIn + TestConfiguration.appSecret, headers: ["X-Forwarded-For: \(address)"])
+            _ = try await node.get(Self.dropIn + TestConfiguration.appSecret, headers: headers)
 
             #expect(node.fake.outcomes.table.rows.keys.contains { $0.isConclusive } == canReach)
+        }
+    }
+
+    @Test func `a key that is sent as a parameter's name is not quoted`() async throws {
+        try await TestServer.with { node in
+            _ = try await node.get("/token?wxk_0123456789abcdef0123456789ab", key: "shop-key")
+
+            let cause = try #require(node.fake.outcomes.table.rows.values.first?.cause)
+            #expect(!cause.text(in: .english).contains("wxk_"))
+        }
+    }
+
+    @Test func `a locked-out key that is sent from many addresses cannot hide a failing client`() async throws {
+        try await TestServer.with(TestConfiguration.standard + Self.clients) { node in
+            for host in 1...OutcomeTable.maxRowsPerPool {
+                _ = try await node.get(Self.dropIn + "far-key", headers: ["X-Forwarded-For: 2001:db8::\(host)"])
+            }
+            _ = try await node.get("/events", key: "shop-key")
+
+            #expect(node.fake.outcomes.table.rows.keys.contains { $0.program == Self.shop && $0.isConclusive })
         }
     }
 

@@ -15,8 +15,8 @@ struct OutcomeSeries: Hashable, Codable, Sendable {
     var pool: Pool {
         switch program {
         case .client: path == nil ? .knownPrograms : .paths
-        case .lockedOut, .subscriber, .weChat(isVerified: true): .knownPrograms
-        case .unknown(_, credential: .some): .credentials
+        case .subscriber, .weChat(isVerified: true): .knownPrograms
+        case .lockedOut, .unknown(_, credential: .some): .credentials
         case .unknown, .scanner, .keyless, .weChat: .addresses
         }
     }

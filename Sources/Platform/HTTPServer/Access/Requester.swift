@@ -52,6 +52,17 @@ package struct Requester: Sendable {
         return Origin(address: address, isUntrustedProxy: false)
     }
 
+    /// Whether the peer and every hop in `X-Forwarded-For` have private addresses.
+    ///
+    /// This includes the hops that untrusted proxies report, since a forged hop can only make the result false.
+    var hasOnlyPrivateHops: Bool {
+        var hops = ArraySlice((forwardedFor ?? "").utf8)
+        for _ in 0..<Self.maxProxies where !hops.isEmpty {
+            guard Self.address(inHop: Self.removeLastHop(from: &hops)).isPrivate else { return false }
+        }
+        return hops.isEmpty && connection.peerAddress.isPrivate
+    }
+
     /// Looks up the client that owns a key, or returns nil if the key is unknown or has expired.
     package func holder(ofKey key: String) -> Directory.KeyHolder? {
         guard let holder = directory.holderIncludingExpired(ofKey: key), !rejectIfExpired(holder.key) else {

@@ -23,14 +23,18 @@ struct FailedRequest {
     private let client: String?
     private let credential: String?
     private let requestedApp: String?
+    private let isFromPrivateNetwork: Bool
 
-    /// `client` is the client that the error names, and `authorization` is the request's header.
-    init(_ requester: Requester, client: String?, query: RequestParameters, authorization: String?) {
+    /// `client` is the client that the error names, and `authorization` and `forwarded` are the request's headers.
+    init(_ requester: Requester, client: String?, query: RequestParameters, authorization: String?, forwarded: String?)
+    {
         self.requester = requester
         self.query = query
         details = requester.attribution.details
         self.client = details.client ?? client
         requestedApp = details.requestedApp ?? query["from_appid"] ?? query["appid"]
+        // Our load balancer configurations set `for=unknown` when they overwrite another proxy's X-Forwarded-For.
+        isFromPrivateNetwork = requester.hasOnlyPrivateHops && forwarded != "for=unknown"
 
         // A header without a scheme may be a bare key.
         let headerKey = authorization.map { Authorization($0)?.key ?? $0 }
@@ -63,10 +67,10 @@ struct FailedRequest {
     private func unknownProgram(at address: IPAddress, requesting kind: Outcome.Kind) -> Outcome.Program {
         guard kind != .other else { return .scanner }
         guard let credential, isPlausible(credential) else {
-            return address.isPrivate ? .unknown(address: address.description, credential: nil) : .scanner
+            return isFromPrivateNetwork ? .unknown(address: address.description, credential: nil) : .scanner
         }
         // Anyone can make up a plausible credential, so one from the internet must not reach the webhook.
-        let hash = address.isPrivate ? Crypto.sha256(credential.utf8).prefix(Self.hashBytes).hex : nil
+        let hash = isFromPrivateNetwork ? Crypto.sha256(credential.utf8).prefix(Self.hashBytes).hex : nil
         return .unknown(address: address.description, credential: hash)
     }
 

@@ -12,12 +12,25 @@ extension OutcomeLedger {
     /// - Parameters:
     ///   - error: What the handler threw, if anything.
     ///   - authorization: The `Authorization` header.
-    func record(_ requester: Requester, error: APIError?, query: RequestParameters, authorization: String?) {
+    ///   - forwarded: The `Forwarded` header, which matters only if the request failed.
+    func record(
+        _ requester: Requester,
+        error: APIError?,
+        query: RequestParameters,
+        authorization: String?,
+        forwarded: String? = nil
+    ) {
         let details = requester.attribution.details
         guard let kind = details.kind else { return }
 
         if let cause = details.error ?? error?.message {
-            let request = FailedRequest(requester, client: error?.client, query: query, authorization: authorization)
+            let request = FailedRequest(
+                requester,
+                client: error?.client,
+                query: query,
+                authorization: authorization,
+                forwarded: forwarded
+            )
             record(request.outcome(of: kind, cause: cause))
         } else if let client = details.client {
             let program = requester.program(acceptedAs: client)

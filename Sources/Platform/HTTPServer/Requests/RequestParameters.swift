@@ -1,5 +1,6 @@
 import Basics
 package import HTTPTypes
+import KeeperConfiguration
 
 /// The parameters of a query or a small body, parsed as bytes in linear time.
 package struct RequestParameters: Sendable {
@@ -86,7 +87,8 @@ package struct RequestParameters: Sendable {
     where Choice: RawRepresentable<String> & CaseIterable {
         guard let found = self[name]?.printable() else { return nil }
         guard let choice = Choice(rawValue: found) else {
-            throw APIError(.badRequest, .badChoice(name: name, found: found, allowed: type.allCases.map(\.rawValue)))
+            let allowed = type.allCases.map(\.rawValue)
+            throw APIError(.badRequest, .badChoice(name: name, found: Self.safeToQuote(found), allowed: allowed))
         }
         return choice
     }
@@ -105,7 +107,7 @@ package struct RequestParameters: Sendable {
     package func check(against known: [String]) throws(APIError) {
         for (index, pair) in pairs.enumerated() {
             guard known.contains(where: pair.name.hasSameBytes) else {
-                let name = pair.name.printable(limit: 20)
+                let name = Self.safeToQuote(pair.name)
                 let suggestion = Suggestion.closest(to: name, among: known)
                 throw APIError(.badRequest, .unknownParameter(name: name, suggestion: suggestion, known: known))
             }
@@ -113,6 +115,13 @@ package struct RequestParameters: Sendable {
                 throw APIError(.badRequest, .wrongParameterCount(name: pair.name))
             }
         }
+    }
+
+    /// Masks text that could be a misplaced key, a link or markup, because alarms quote our errors.
+    ///
+    /// Keys have at least 16 characters.
+    private static func safeToQuote(_ text: String) -> String {
+        text.isEmpty || text.isName(punctuation: "_-;", limit: 15) ? text : "***"
     }
 
     /// Detects the format from the body itself, since curl labels JSON as a form and WeChat accepts that.

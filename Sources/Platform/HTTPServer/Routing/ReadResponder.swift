@@ -83,7 +83,13 @@ struct ReadResponder: Sendable {
             return response
         } catch {
             observer.recordRead(at: read.route.path, by: requester, hasFailed: true)
-            outcomes.record(requester, error: error, query: request.query, authorization: read.request.authorization)
+            outcomes.record(
+                requester,
+                error: error,
+                query: request.query,
+                authorization: read.request.authorization,
+                forwarded: read.request.head.headers.first(name: "Forwarded")
+            )
             log.record(error, from: requester.address)
             let language = Language(tag: read.request.head.headers.first(name: "Accept-Language"))
             return JSONResponse(read.route.formatError(error), in: language)

@@ -53,7 +53,13 @@ struct RootResponder: HTTPResponder {
 
         var thrown: APIError?
         defer {
-            outcomes.record(requester, error: thrown, query: query, authorization: request.headers[.authorization])
+            outcomes.record(
+                requester,
+                error: thrown,
+                query: query,
+                authorization: request.headers[.authorization],
+                forwarded: request.headers[.forwarded]
+            )
         }
         do {
             return try await router.respond(to: request, context: RouteContext(source: source))
