@@ -111,6 +111,7 @@ package final class CallbackReceiver: Sendable {
         try request.checkBody(maxBytes: Self.maxBodyBytes)
         let app = requester.directory.app(id: appid)
         guard let app, let verifier = CallbackVerifier(for: app) else {
+            try await requireCompleteDirectory(for: requester)
             // Scanners do not sign their requests, but WeChat keeps sending pushes for an app that was removed.
             if query["signature"] != nil || query["msg_signature"] != nil {
                 let name = requester.directory.displayName(ofRequestedApp: appid)
@@ -189,6 +190,19 @@ package final class CallbackReceiver: Sendable {
         let format = push.head.format
         let body = PassiveReply.body(with: message, as: format, keys: push.keys, stamp: .fresh())
         return Response(body, type: "\(format.contentType); charset=utf-8")
+    }
+
+    /// Makes WeChat retry if another node may know the app.
+    ///
+    /// Load balancers send pushes even to a node that is not ready.
+    private func requireCompleteDirectory(for requester: Requester) async throws(APIError) {
+        guard requester.directory.mayBeIncomplete else { return }
+        if let slot = unverifiedWaitingSlots.take(for: requester.address.description) {
+            defer { extendLifetime(slot) }
+            try? await Task.sleep(for: Self.errorDelay)
+        }
+        count(MetricLabel.unanswered)
+        throw APIError(.serviceUnavailable, .callbackGotNoReply)
     }
 
     private static func verifier(for app: App?) throws(CallbackRejection) -> CallbackVerifier {

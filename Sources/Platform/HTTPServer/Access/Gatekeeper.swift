@@ -73,7 +73,10 @@ struct Gatekeeper: Sendable {
     {
         let now = Date.now.unixSeconds
         let holder = sessions.holder(of: session.cookie, proof: session.proof, in: requester.directory, at: now)
-        guard let holder else { throw .keyMissing }
+        guard let holder else {
+            try requester.directory.requireComplete()
+            throw .keyMissing
+        }
         // `SameSite` does not block requests from a page on another port or a sibling host.
         guard !isCrossSite else { throw APIError(.forbidden, .crossSite) }
         try requester.accept(as: holder)
