@@ -98,6 +98,12 @@ eventually read_token "$node_a"
 echo 'the public port can be 80, and check agrees although it runs outside the unit'
 sed -i '/^node:/a\  public: 0.0.0.0:80' "$config"
 systemctl stop wxkeeper
+redis-server --bind 127.0.0.1 --port 80 --save '' >/dev/null &
+squatter=$!
+eventually redis-cli -p 80 ping
+fails runuser --user wxkeeper -- wxkeeper check --config "$config"
+kill "$squatter"
+wait "$squatter"
 runuser --user wxkeeper -- wxkeeper check --config "$config" >/dev/null
 systemctl start wxkeeper
 eventually wxkeeper health --live --url http://127.0.0.1:80

@@ -67,6 +67,11 @@ package struct Registry: Sendable {
         file.contains(item) ? nil : entry(defining: item)?.header
     }
 
+    /// Whether the item was added through the API, and has since been removed or revoked.
+    package func hasRemoved(_ item: Inventory.Item) -> Bool {
+        entries[.item(item)]?.isRemoval == true
+    }
+
     /// Nil if the item was never added, or has been removed.
     func entry(defining item: Inventory.Item) -> RegistryEntry? {
         guard let entry = entries[.item(item)], !entry.isRemoval else { return nil }

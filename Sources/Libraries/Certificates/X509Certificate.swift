@@ -54,6 +54,11 @@ package struct X509Certificate: Hashable, Sendable {
         return hasStrongKey && hasStrongSignature
     }
 
+    /// Whether the certificate was issued for this host, which is a name or an IP address.
+    package func isValid(forHost host: String) -> Bool {
+        isValid(forAddress: host) || isValid(forName: host)
+    }
+
     /// Whether the certificate was issued for this IP address.
     func isValid(forAddress address: String) -> Bool {
         Parsed(der)?.lists(address: address) ?? false

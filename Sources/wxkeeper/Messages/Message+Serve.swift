@@ -78,6 +78,39 @@ extension Message {
         )
     }
 
+    package static func noApps(stateDirectory: String) -> Message {
+        Message(
+            code: "no-apps",
+            severity: .warning,
+            summary: Localized(
+                en: "there are no apps, either in the configuration or in \(verbatim: stateDirectory)",
+                zh: "配置文件和 \(verbatim: stateDirectory) 里都没有应用"
+            ),
+            advice: Localized(
+                en: """
+                    add one with `wxkeeper app add`. If node.state has changed, move the old directory there. In a new \
+                    cluster, start the first node, which has the app from `wxkeeper init`
+                    """,
+                zh: """
+                    请用 `wxkeeper app add` 添加。如果改过 node.state，请把原目录移过来；\
+                    新建的集群请先启动第一个节点，`wxkeeper init` 添加的应用保存在那里
+                    """
+            )
+        )
+    }
+
+    package static func subscriberOutsideNetworks(_ subscriber: String) -> Message {
+        Message(
+            code: "subscriber-outside-networks",
+            severity: .warning,
+            summary: Localized(
+                en: "subscriber \(subscriber) gets no events, because its URL is outside node.subscriber-networks",
+                zh: "订阅方 \(subscriber) 收不到事件：它的 URL 不在 node.subscriber-networks 范围内"
+            ),
+            advice: Localized(en: "add its address, or remove the subscriber", zh: "请加上它的地址，或删除该订阅方")
+        )
+    }
+
     package static func subscriberCannotPull(_ subscriber: String, client: String, exists: Bool) -> Message {
         let reason =
             if exists {

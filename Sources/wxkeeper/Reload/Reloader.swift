@@ -107,7 +107,7 @@ final class Reloader: Service {
     /// Loads the configuration, or returns nil on timeout.
     private func readConfiguration() async throws -> Result<Configuration, ConfigurationError>? {
         try await BlockingWork.run(within: Self.readTimeout) { [source] in
-            Result { () throws(ConfigurationError) in try Configuration.load(file: source.file, for: .checkOrReload) }
+            Result { () throws(ConfigurationError) in try Configuration.load(file: source.file) }
         }
     }
 

@@ -9,8 +9,13 @@ struct DirectoryReview {
     private(set) var errors: [Message] = []
     private(set) var warnings: [Message]
 
-    init(_ directory: Directory) {
+    /// `isMisspelled` decides whether a client id that the file names, but that does not exist, is an error.
+    init(_ directory: Directory, isMisspelled: (String) -> Bool = { _ in false }) {
         warnings = directory.configuration.ignoredApps.map(Message.appIgnored)
+        warnings += directory.subscribers.filter(\.isBlocked).map { .subscriberOutsideNetworks($0.id.description) }
+        if directory.configuration.apps.isEmpty, !directory.mayBeIncomplete {
+            warnings.append(.noApps(stateDirectory: directory.configuration.node.state))
+        }
 
         for subscriber in directory.subscribers {
             guard let id = subscriber.client else { continue }
@@ -18,7 +23,8 @@ struct DirectoryReview {
             if let client, client.can(.listen), client.mayUse(subscriber.id.app) { continue }
 
             let message = Message.subscriberCannotPull(subscriber.id.description, client: id, exists: client != nil)
-            if client == nil, !directory.mayBeIncomplete {
+            let isFromFile = subscriber.origin == nil
+            if client == nil, isFromFile, !directory.mayBeIncomplete, isMisspelled(id) {
                 errors.append(message)
             } else {
                 warnings.append(message)

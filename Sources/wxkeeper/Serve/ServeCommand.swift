@@ -67,7 +67,7 @@ struct ServeCommand: AsyncParsableCommand {
             failedToDisableDumps = !disableDumps()
         }
 
-        let configuration = try Configuration.load(file: config.file, for: .start)
+        let configuration = try Configuration.load(file: config.file)
         let log = NodeLog(format: logFormat, node: configuration.node.id.rawValue)
         defer { log.flush() }
         let logger = log.makeLogger(level: logLevel)

@@ -39,7 +39,7 @@ struct CheckCommand: AsyncParsableCommand {
         if isPackaged, environment["STATE_DIRECTORY"] == nil {
             environment["STATE_DIRECTORY"] = NodeDirectory.serviceState
         }
-        let loaded = try Configuration.load(file: config.file, environment: environment, for: .checkOrReload)
+        let loaded = try Configuration.load(file: config.file, environment: environment)
         try DescriptorLimit.raise()
         var start = StartCheck(loaded, file: config.file, isPackaged: isPackaged)
         await start.run(readsRedis: live)

@@ -41,7 +41,7 @@ struct StartCheck {
         checkStateDirectory(running: running)
         await checkClusterSecret()
         addDefaultClients()
-        await addRunTimeChanges(readsRedis: readsRedis)
+        await addRunTimeChanges(readsRedis: readsRedis, isRunning: running != nil)
     }
 
     private var node: NodeSettings { configuration.node }
@@ -49,22 +49,31 @@ struct StartCheck {
     // MARK: Ports
 
     private mutating func checkPort(_ address: HostPort, setBy key: String, running: LocalNode?) async {
-        guard let code = address.bindErrno() else { return }
-        switch code {
-        case EACCES where isPackaged:
-            // The unit grants CAP_NET_BIND_SERVICE.
-            return
-        case EADDRINUSE, EACCES:
+        guard let code = await expectedBindErrno(of: address) else { return }
+        if code == EADDRINUSE || code == EACCES {
             if running?.uses(port: address.port) == true { return }
             // A cluster node can run without a state directory, and then cannot announce itself.
             if running == nil, await isNodeResponding() {
                 warnings.append(CheckPhrase.alreadyRunning(node.id, on: address).translated)
                 return
             }
-        default:
-            break
         }
         errors.append("\(key): \(address.bindFailure(errno: code).message)")
+    }
+
+    /// Predicts the node's result of binding the address.
+    private func expectedBindErrno(of address: HostPort) async -> Int32? {
+        let code = address.bindErrno()
+        guard code == EACCES, isPackaged else { return code }
+
+        // The unit grants CAP_NET_BIND_SERVICE. Without it, we have to connect to find out whether the port is taken.
+        let request = CurlRequest(HTTPURL(isTLS: false, address: address).appending(path: "/livez"))
+        do {
+            _ = try await CurlClient.shared.send(request, timeout: Self.nodeTimeout)
+            return EADDRINUSE
+        } catch {
+            return error.wasSent ? EADDRINUSE : nil
+        }
     }
 
     /// Whether a node with this name responds at `node.listen`.
@@ -120,7 +129,7 @@ struct StartCheck {
         }
     }
 
-    private mutating func addRunTimeChanges(readsRedis: Bool) async {
+    private mutating func addRunTimeChanges(readsRedis: Bool, isRunning: Bool) async {
         var registry: Registry
         do {
             let copy = try RegistryFile(in: node.state, of: configuration.cluster).read()
@@ -138,7 +147,8 @@ struct StartCheck {
         }
 
         let state = Registrar.State(registry: registry)
-        let review = DirectoryReview(state.directory)
+        let isUpToDate = configuration.cluster == nil || !configuration.hasAdmin || isRunning || readsRedis
+        let review = DirectoryReview(state.directory, isMisspelled: { isUpToDate && !registry.hasRemoved(.client($0)) })
         let entryErrors = state.entryFailures.map { $0.alarm(on: node.id).message }
         errors += (entryErrors + review.errors).map { $0.sentence(in: .user) }
         warnings += review.warnings.map { $0.sentence(in: .user) }

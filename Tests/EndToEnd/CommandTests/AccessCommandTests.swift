@@ -42,6 +42,7 @@ import WeChatSimulator
                 }
                 try await machine.waitUntil("wxkeeper status", prints: "stopped delivering to subscriber wxnew/bot")
                 #expect(program.messages.isEmpty)
+                #expect(try await machine.run("wxkeeper check --config a.yaml").errors.contains("wxnew/bot gets no"))
 
                 try await machine.run("mv a.yaml.wide a.yaml && wxkeeper reload --config a.yaml").checked()
                 try await eventually("the event is delivered") { !program.messages.isEmpty }
@@ -62,6 +63,26 @@ import WeChatSimulator
 
             try await machine.serve("WXKEEPER_STATE=other wxkeeper serve --config a.yaml")
             #expect(try await machine.run("wxkeeper status").errors.contains("sent only to the node"))
+        }
+    }
+
+    @Test func `a drill stops sending a generated key when its node is killed`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let node = try await machine.serve()
+            let drill = try await machine.start("wxkeeper drill --watch 1h")
+            try await drill.waitFor("is the leader")
+
+            await node.kill()
+            let impostor = """
+                import socket
+                server = socket.create_server(("127.0.0.1", \(machine.port)))
+                for _ in range(30): print(server.accept()[0].recv(4096))
+                """
+            let requests = try await machine.run("python3 -c '\(impostor)'").checked()
+
+            #expect(requests.contains("GET /token"))
+            #expect(!requests.contains("Bearer"))
         }
     }
 

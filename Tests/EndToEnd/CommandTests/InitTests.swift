@@ -48,6 +48,16 @@ import WeChatSimulator
         }
     }
 
+    @Test func `check warns if the first app was left behind in another state directory`() async throws {
+        try await Machine.with { machine in
+            try await machine.run("\(initialize) a --listen \(machine.address)").checked()
+
+            let result = try await machine.run("WXKEEPER_STATE=other wxkeeper check --config a/wxkeeper.yaml")
+
+            #expect(result.errors.contains("no apps"))
+        }
+    }
+
     @Test func aCorpIDIsRejectedForKindsOtherThanWeCom() async throws {
         try await Machine.with { machine in
             let variables = "WXKEEPER_APPID=ww0123456789abcdef WXKEEPER_APPSECRET=\(appSecret)"
@@ -111,6 +121,18 @@ import WeChatSimulator
             #expect(yaml.contains(#"public: "10.0.0.12:8080""#))
             #expect(yaml.contains("drain: 7s"))
             #expect(yaml.contains(#"name: "商城: \"${HOME}\"""#))
+        }
+    }
+
+    @Test func joinWarnsAboutTheFirstNodesCertificate() async throws {
+        try await withFirstNode { machine in
+            let issued = try await Certificate.make(for: "IP:10.0.0.11", in: machine.sandbox)
+            let tls = "tls: { certificate: \(issued.path), key: \(issued.keyPath) }"
+            try await machine.run("sed -i 's|drain: 7s|\(tls)|' a/wxkeeper.yaml").checked()
+
+            let result = try await machine.run("wxkeeper init c --join a --id c --listen 10.0.0.13:2130")
+
+            #expect(result.errors.contains("not valid for 10.0.0.13"))
         }
     }
 

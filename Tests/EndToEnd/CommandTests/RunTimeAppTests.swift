@@ -76,6 +76,25 @@ import WeChatSimulator
 
             try machine.configure(clientSection)
             #expect(try await machine.run(check).errors.contains("client ops was added at run time"))
+
+            try machine.configure(app: callback)
+            try await machine.run("wxkeeper client revoke ops && \(check)").checked()
+        }
+    }
+
+    @Test func `check allows for an app that was added while the node was down`() async throws {
+        try await Machine.with { machine in
+            let cluster = clusterSection(try await RedisServer(in: machine.sandbox))
+            try machine.configure("\(cluster)clients: [\(admin)]")
+            let node = try await machine.serve()
+            let shop = "{ id: shop, key: { value: \(clientKey)2 }, apps: [wxnew] }"
+            try machine.configure("\(cluster)clients: [\(admin), \(shop)]")
+            try await machine.waitUntil("\(check); echo exit $?", prints: "exit 78")
+            #expect(try await machine.run("wxkeeper reload --config a.yaml").terminationStatus == .exited(78))
+
+            await node.kill()
+
+            try await machine.run(check).checked()
         }
     }
 
@@ -114,6 +133,10 @@ import WeChatSimulator
             try await machine.start().waitFor("listening")
             #expect(try await machine.run(ready).output.contains("awaiting-changes"))
             #expect(try await machine.run(read).output.contains("HTTP 503"))
+            let console = "curl -si -b wxkeeper_session=1:a:b -H 'X-Wxkeeper-Session: c' \(machine.address)/status"
+            #expect(try await machine.run(console).output.hasPrefix("HTTP/1.1 503"))
+            let push = "curl -s --max-time 1 -d x '\(machine.address)/callback/wxnew?signature=1'"
+            #expect(try await machine.run(push).output.isEmpty)
 
             try await redis.start()
             try await machine.waitUntil(ready, prints: #""ready":true"#)

@@ -97,6 +97,16 @@ extension ProblemText {
         )
     }
 
+    package static func certificateLacksHost(_ host: String) -> ProblemText {
+        ProblemText(
+            en: """
+                the certificate is not valid for \(host), so other nodes will reject it. Give this node its own \
+                certificate, or set node.advertise to a host that this one lists
+                """,
+            zh: "证书不包含 \(host)，其他节点会拒绝连接；请为本节点单独签发证书，或把 node.advertise 改成证书里的主机"
+        )
+    }
+
     package static func advertisesLoopback(url: String) -> ProblemText {
         ProblemText(
             en: "nodes on other machines cannot reach \(verbatim: url). Set node.listen and node.advertise",

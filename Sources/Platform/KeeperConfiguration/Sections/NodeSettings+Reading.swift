@@ -37,6 +37,11 @@ extension NodeSettings {
             publicValue.reject(found: .duplicate(of: "node.listen"), allowed: .separatePort)
         }
 
+        let host = advertise.address.host
+        if cluster != nil, let certificate = tls?.chain.first, !certificate.isValid(forHost: host) {
+            section.key("tls").key("certificate").warn(.certificateLacksHost(host))
+        }
+
         let acceptsPlaintext = section.key("plaintext", or: "WXKEEPER_PLAINTEXT").flag() ?? false
         let exposesPlaintext = tls == nil && !listen.isLoopback
         if exposesPlaintext && !acceptsPlaintext {

@@ -79,7 +79,7 @@ struct InitCommand: AsyncParsableCommand {
 
     /// Loads the new configuration and checks that the cluster name is not already taken.
     private func check(_ target: NodeDirectory) async throws -> Configuration {
-        let configuration = try Configuration.load(file: target.configurationFile, for: .start)
+        let configuration = try Configuration.load(file: target.configurationFile)
         for warning in configuration.warnings {
             Terminal.warn(warning.text(in: .user))
         }
