@@ -84,7 +84,7 @@ struct ChangePlanner {
 
         // Round up to a whole second, so that the grace period is never shortened.
         let end = grace == .zero ? Self.revoked : (unixMilliseconds + Int(grace.milliseconds) + 999) / 1000
-        let expiryEntries = validKeys.map { expiryEntry(ofKey: $0.digest, at: end) }
+        let expiryEntries = validKeys.map { expiryEntry(ofKey: $0.digest, owner: id, at: end) }
         return Change(
             summary: .rotatedKey(ofClient: id, grace: grace),
             entries: expiryEntries + [definition(settings, keys: [issuedKey] + validKeys)],
@@ -103,7 +103,7 @@ struct ChangePlanner {
         try requireAdmin(otherThan: id)
 
         let digests = (previous?.keys ?? []).map(\.digest) + (fromFile?.keys ?? []).map(\.digest.hex)
-        var entries = digests.map { expiryEntry(ofKey: $0, at: Self.revoked) }
+        var entries = digests.map { expiryEntry(ofKey: $0, owner: id, at: Self.revoked) }
         if previous != nil {
             entries.append(removal)
         }
@@ -229,9 +229,9 @@ struct ChangePlanner {
         return RegistryEntry(stored)
     }
 
-    private func expiryEntry(ofKey digest: String, at end: Int) -> RegistryEntry {
+    private func expiryEntry(ofKey digest: String, owner: String, at end: Int) -> RegistryEntry {
         let earliestExpiry = min(end, registry.expiry(ofKey: digest) ?? .max)
-        return RegistryEntry(.init(header: nextHeader(for: .key(digest: digest)), end: earliestExpiry))
+        return RegistryEntry(.init(header: nextHeader(for: .key(digest: digest)), end: earliestExpiry, owner: owner))
     }
 
     private func nextHeader(for name: RegistryEntry.Name) -> RegistryEntry.Header {

@@ -99,7 +99,18 @@ package struct Registry: Sendable {
             }
         }
         configuration.clients = configuration.clients.map(applyingKeyExpiry)
-        return Directory(configuration, mayBeIncomplete: !hasSynchronized && file.configuration.hasAdmin)
+        let mayBeIncomplete = !hasSynchronized && file.configuration.hasAdmin
+        return Directory(configuration, mayBeIncomplete: mayBeIncomplete, formerOwners: formerKeyOwners)
+    }
+
+    private var formerKeyOwners: [String: String] {
+        var owners: [String: String] = [:]
+        for (name, entry) in entries {
+            if case .key(let digest) = name, case .keyEnd(_, let owner) = entry.content {
+                owners[digest] = owner
+            }
+        }
+        return owners
     }
 
     /// Applies the registry's expiry times to a client's keys.
@@ -123,7 +134,7 @@ package struct Registry: Sendable {
 
     /// The key's expiry time in Unix seconds, or nil if it has not been rotated or revoked.
     func expiry(ofKey digest: String) -> Int? {
-        guard case .keyEnd(let end) = entries[.key(digest: digest)]?.content else { return nil }
+        guard case .keyEnd(let end, _) = entries[.key(digest: digest)]?.content else { return nil }
         return end
     }
 

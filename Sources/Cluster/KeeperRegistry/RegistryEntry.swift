@@ -66,6 +66,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         var origins: [String: Subscriber.Origin]?
         /// For a key, its expiry time in Unix seconds.
         var end: Int?
+        /// For a key, the id of its client.
+        var owner: String?
         /// True for an app that was imported, and in all of its later entries.
         var isImported: Bool?
     }
@@ -73,7 +75,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     indirect enum Content {
         case app(App)
         case client(Client)
-        case keyEnd(Int)
+        case keyEnd(Int, owner: String?)
         case removed
         /// The settings were written by a newer version and are not valid in this one.
         case unusable
@@ -125,7 +127,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     /// The result is the same on every node. For a key, the earlier expiry always wins, so nothing can extend a
     /// key's lifetime.
     func supersedes(_ other: RegistryEntry) -> Bool {
-        if case .keyEnd(let end) = content, case .keyEnd(let otherEnd) = other.content, end != otherEnd {
+        if case .keyEnd(let end, _) = content, case .keyEnd(let otherEnd, _) = other.content, end != otherEnd {
             return end < otherEnd
         }
         return header.version > other.header.version
@@ -134,7 +136,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     private static func content(of stored: Stored) -> Content? {
         switch stored.header.name {
         case .key:
-            return stored.end.map(Content.keyEnd)
+            return stored.end.map { .keyEnd($0, owner: stored.owner) }
         case .item(.app(let id)):
             guard let settings = stored.settings else { return .removed }
             guard var app = settings.app(id: id) else { return nil }

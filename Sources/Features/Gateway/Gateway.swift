@@ -186,6 +186,7 @@ package final class Gateway: Sendable {
             details.kind = kind
             details.client = call?.client
             details.path = call?.path
+            details.wait = .milliseconds(call?.milliseconds ?? 0)
             details.error = ownError ?? details.error
             if let call, details.error == nil {
                 details.recordResult(of: call, in: requester.directory)

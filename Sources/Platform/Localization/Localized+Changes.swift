@@ -1,26 +1,39 @@
 /// Advice that follows the name of a setting, and works wherever the app or client is defined.
 extension Localized {
+    /// These options replace a list, so an operator who passed only the missing value would lose the others.
+    private static let listOptions: Set = ["--apps", "--calls", "--can", "--from", "--js-domains", "--tickets"]
+
     /// Says how to change a client.
     ///
     /// `option` is for `wxkeeper client set`, such as `--can`.
     package static func howToChange(client: String, option: String) -> Localized {
-        howToChange(with: "client set \(client) \(option) …")
+        howToSet(option, with: "client set \(client)")
     }
 
     /// Says how to change an app.
     ///
     /// `option` is for `wxkeeper app set`, such as `--tickets`.
     package static func howToChange(app: String = "APPID", option: String) -> Localized {
-        howToChange(with: "app set \(app) \(option) …")
+        howToSet(option, with: "app set \(app)")
     }
 
     /// Says how to make a change.
     ///
     /// `command` omits the program's name.
     package static func howToChange(with command: String) -> Localized {
+        howToChange(running: Localized(verbatim: "`wxkeeper \(command)`"))
+    }
+
+    private static func howToSet(_ option: String, with command: String) -> Localized {
+        let line = Localized(verbatim: "`wxkeeper \(command) \(option) …`")
+        guard listOptions.contains(option) else { return howToChange(running: line) }
+        return howToChange(running: line + Localized(en: " with the complete list", zh: "，原有的值也要写上"))
+    }
+
+    private static func howToChange(running command: Localized) -> Localized {
         Localized(
-            en: " (use the console or `wxkeeper \(command)`; if it is defined in the file, edit that and reload)",
-            zh: "（在控制台修改，或执行 `wxkeeper \(command)`；如果写在配置文件里，请修改文件后重新加载）"
+            en: " (use the console or \(command); if it is defined in the file, edit that and reload)",
+            zh: "（在控制台修改，或执行 \(command)；如果写在配置文件里，请修改文件后重新加载）"
         )
     }
 

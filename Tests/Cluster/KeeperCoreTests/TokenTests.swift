@@ -270,6 +270,18 @@ struct TokenTests {
         #expect(cluster.time { cluster.serves(.stable) } < 1)
     }
 
+    @Test func `a corrected secret is tried at once, even if the token is still valid`() {
+        let cluster = SimulatedCluster([.stable])
+        cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
+        cluster.run(for: 70)
+        #expect(cluster.alarms.contains(.stopped))
+
+        cluster.world.weChat.rejection = nil
+        cluster.leader.deliver(.configured([CredentialSpec.stable].apps))
+        cluster.run(for: 2)
+        #expect(cluster.alarms.isEmpty)
+    }
+
     @Test func `a reload during a rejected call triggers a retry`() {
         let cluster = SimulatedCluster([.stable], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)

@@ -148,6 +148,14 @@ import Testing
         #expect(fixture.accepts("a-new-key-for-the-file"))
     }
 
+    @Test mutating func `a revoked key is still traced to its removed client`() throws {
+        let key = try fixture.makeKey(.putClient("shop"))
+        #expect(fixture.registry.makeDirectory().ownerOfExpiredKey(key) == nil)
+
+        try fixture.make(.revoke("shop"))
+        #expect(fixture.registry.makeDirectory().ownerOfExpiredKey(key) == "shop")
+    }
+
     @Test mutating func `locking out the last admin requires force`() throws {
         #expect(fixture.outcome(of: .revoke("root")) == "lastAdmin")
         let key = try fixture.makeKey(.putClient("deputy", #"{"can":["admin"]}"#))

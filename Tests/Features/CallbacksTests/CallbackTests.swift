@@ -5,6 +5,7 @@ import NIOPosix
 import TestSupport
 import Testing
 
+@testable import Alarms
 @testable import Callbacks
 @testable import HTTPServer
 @testable import KeeperServer
@@ -65,6 +66,28 @@ import Testing
             let metrics = try await node.get("/metrics", key: "the-key-of-the-admin").body
             #expect(metrics.contains(#"wxkeeper_callbacks_total{outcome="accepted"} 1"#))
             #expect(!node.log.lines.joined().contains("confidential"))
+        }
+    }
+
+    @Test(arguments: [("192.0.2.1", "192.0.2.1", true), ("192.0.2.1", "192.0.2.2", false), ("::1", "::1", false)])
+    func `a wrong signature can reach the webhook only from a public sender of genuine pushes`(
+        weChat: String,
+        sender: String,
+        canReach: Bool
+    ) async throws {
+        try await TestServer.with(Self.configuration(node: "trusted-proxies: [127.0.0.1]")) { node in
+            _ = try await push(to: node, from: weChat)
+            _ = try await push(to: node, token: "BBBBB", from: sender)
+
+            #expect(node.fake.outcomes.table.rows.keys.map(\.isConclusive) == [canReach])
+        }
+    }
+
+    @Test func `a push from the internet for a made-up app is not shown`() async throws {
+        try await TestServer.with(Self.configuration(node: "trusted-proxies: [127.0.0.1]")) { node in
+            _ = try await push(to: node, at: "wxnone", from: "192.0.2.1")
+
+            #expect(node.fake.outcomes.table.rows.isEmpty)
         }
     }
 
@@ -185,13 +208,15 @@ import Testing
         token: String = "AAAAA",
         aesKey: String = aesKey,
         receiver: String = "wx1",
-        age: Int = 0
+        age: Int = 0,
+        from address: String? = nil
     ) async throws -> Reply {
         let cipher = try #require(CallbackCipher(aesKey: Secret(aesKey)))
         let ciphertext = cipher.encrypt(Array(message.utf8), for: receiver, random: Crypto.randomBytes(16))
         let timestamp = Int(Date.now.timeIntervalSince1970) - age
         let signature = Crypto.sha1([token, "\(timestamp)", "1", ciphertext].sorted().joined().utf8).hex
         let target = "/callback/\(appid)?timestamp=\(timestamp)&nonce=1&msg_signature=\(signature)"
-        return try await node.post(target, "<xml><Encrypt>\(ciphertext)</Encrypt></xml>")
+        let headers = address.map { ["X-Forwarded-For: \($0)"] } ?? []
+        return try await node.post(target, "<xml><Encrypt>\(ciphertext)</Encrypt></xml>", headers: headers)
     }
 }

@@ -79,7 +79,7 @@ import WeChatSimulator
                 _ = try await node.get(target)
             }
 
-            #expect(node.fake.outcomes.table.rows.isEmpty)
+            #expect(node.fake.outcomes.table.rows.keys.map(\.countsUserErrors) == [true])
             let metrics = try await node.get("/metrics", key: "watcher-key").body
             #expect(metrics.contains(#"wxkeeper_requests_total{client="web",kind="login",outcome="served"} 1"#))
         }

@@ -80,6 +80,26 @@ import Testing
         #expect(try cluster.alarms().isEmpty)
     }
 
+    @Test(arguments: [(5, 0), (25, 1)])
+    mutating func `timeouts count from when their requests arrived`(seconds: Int, alarmCount: Int) throws {
+        var timeout = failed(.call)
+        timeout.wait = .seconds(55)
+        cluster.run(for: seconds) { _ in [timeout, timeout] }
+        cluster.run(for: 20) { _ in [] }
+        #expect(try cluster.alarms().count == alarmCount)
+    }
+
+    @Test mutating func `user errors are shown only if many requests in a row get one, and are never sent`() throws {
+        var badCode = served()
+        badCode.userError = failed().failure
+        cluster.run(for: 400) { _ in [badCode, badCode, served()] }
+        cluster.run(for: 150, every: 30) { _ in [badCode] }
+        #expect(try cluster.alarms().isEmpty)
+
+        cluster.run(for: 400) { _ in [badCode, served(app: "wx2")] }
+        #expect(try cluster.alarms().map(\.isConsoleOnly) == [true])
+    }
+
     @Test mutating func `a node that alone fails every request is named`() throws {
         cluster.run(for: 90) { node in [node == 2 ? failed() : served()] }
         #expect(try cluster.alarms().first?.message.text().contains("on node n2") == true)

@@ -235,6 +235,11 @@ extension CredentialKeeper {
                 plan.consider(.probe, at: checkAt)
             }
 
+            // Only a fetch can show that a new AppSecret works, and so clear the alarm.
+            if watchesByFetching, retry.isResumed {
+                plan.consider(.fetch(.watch), at: context.now)
+            }
+
             let canFetch = watchesByFetching && retry.notBefore <= watch.nextRoutineCheck
             plan.consider(canFetch ? .fetch(.watch) : .probe, at: watch.nextRoutineCheck)
         } else if policy.fetchRotates {

@@ -49,7 +49,7 @@ extension Message {
             advice: Localized(
                 en: "add \(name) to the app's \"tickets\" list",
                 zh: "请把 \(name) 加入该应用的 tickets"
-            ) + .howToChange(option: "--tickets")
+            ) + .howToChange(app: "\(app)", option: "--tickets")
         )
     }
 
@@ -100,7 +100,7 @@ extension Message {
                 zh: "\(host) 不在 \(app) 的 js-domains 中"
             ),
             advice: Localized(en: "add it if the site is yours", zh: "如果是自己的域名，请添加进去")
-                + .howToChange(option: "--js-domains")
+                + .howToChange(app: app, option: "--js-domains")
         )
     }
 

@@ -45,7 +45,13 @@ extension DeliveryFailure {
     var advice: Localized {
         switch self {
         case .status(300..<400):
-            Localized(en: "use the final URL, because redirects are not followed", zh: "投递不会跟随重定向，请填写最终的 URL")
+            Localized(
+                en: """
+                    if it redirects to a login page, exempt the callback path from the login; if the handler has \
+                    moved, subscribe with its new URL. Redirects are not followed
+                    """,
+                zh: "投递不会跟随重定向。如果跳转到了登录页，请让回调路径免登录；如果接口地址变了，请改用新的 URL"
+            )
         case .unusableReply:
             Localized(
                 en: """

@@ -47,6 +47,7 @@ package final class CallbackReceiver: Sendable {
     private let broker: EventBroker
     private let log: RequestLog
     private let outcomes: OutcomeLedger
+    private let knownSenders = KnownSenders()
     /// Limits concurrent reads of large bodies.
     ///
     /// Normal-sized pushes skip this limit, so an attacker who takes every slot cannot block them.
@@ -112,8 +113,10 @@ package final class CallbackReceiver: Sendable {
         let app = requester.directory.app(id: appid)
         guard let app, let verifier = CallbackVerifier(for: app) else {
             try await requireCompleteDirectory(for: requester)
-            // Scanners do not sign their requests, but WeChat keeps sending pushes for an app that was removed.
-            if query["signature"] != nil || query["msg_signature"] != nil {
+            // WeChat keeps sending pushes for an app that was removed, but anyone can make up an appid.
+            let isSigned = query["signature"] != nil || query["msg_signature"] != nil
+            let isPlausible = app != nil || requester.address.isPrivate || knownSenders.contains(requester)
+            if isSigned, isPlausible {
                 let name = requester.directory.displayName(ofRequestedApp: appid)
                 recordPush(for: name, isVerified: false, failure: CallbackRejection.unknownApp.message)
             }
@@ -171,6 +174,7 @@ package final class CallbackReceiver: Sendable {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
             count(MetricLabel.accepted)
+            knownSenders.insert(requester, of: request)
             recordPush(for: push.app.id.rawValue, isVerified: true, failure: nil)
             return Self.response(with: reply, to: push)
         case .duplicate:
@@ -274,7 +278,8 @@ package final class CallbackReceiver: Sendable {
         // Scanners routinely send malformed requests.
         if rejection != .malformed {
             // The verifier checks the signature before it rejects a push for any other reason.
-            recordPush(for: app.id.rawValue, isVerified: rejection != .wrongSignature, failure: rejection.message)
+            let isVerified = rejection != .wrongSignature || knownSenders.contains(requester)
+            recordPush(for: app.id.rawValue, isVerified: isVerified, failure: rejection.message)
         }
         return reject(request, because: rejection, app: app, from: requester)
     }

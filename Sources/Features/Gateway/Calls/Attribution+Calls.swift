@@ -14,8 +14,10 @@ extension Attribution.Details {
     mutating func recordResult(of call: CallRecord, in directory: Directory) {
         let isWeCom = directory.app(id: call.app)?.tokenType == .wecom
         switch CallCategory(of: call, isWeCom: isWeCom) {
-        case .success, .userError:
+        case .success:
             break
+        case .userError:
+            userError = .rejectedByWeChat(call)
         case .quotaExceeded where app != nil, .rateLimited where app != nil:
             // Do not count it. The quota alarm names the client that used up the quota, which is often another one.
             kind = nil

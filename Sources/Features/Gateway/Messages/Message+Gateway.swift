@@ -304,8 +304,14 @@ extension Message {
                 zh: "请求已发出，但微信没有响应，可能已经执行（curl 报错：\(detail)）"
             ),
             advice: Localized(
-                en: "check the result before you retry; if these calls need more time, raise wechat.call-timeout",
-                zh: "请先确认结果，再决定是否重发；如果这类请求本来就慢，请调大 wechat.call-timeout"
+                en: """
+                    check the result before you retry. If this keeps happening, check the firewall and any proxy \
+                    between the nodes and WeChat; if these calls need more time, raise wechat.call-timeout
+                    """,
+                zh: """
+                    请先确认结果，再决定是否重发。如果反复出现，请检查节点与微信之间的防火墙和代理；\
+                    如果这类请求本来就慢，请调大 wechat.call-timeout
+                    """
             )
         )
     }

@@ -25,7 +25,9 @@ struct FailingSeries {
     private init?(_ series: OutcomeSeries, in rows: [OutcomeTable.Row], on node: NodeName?) {
         let slices = rows.flatMap(\.slices)
         let share: FailureStreak.Share = series.isConclusive && node == nil ? .most : .all
-        guard let streak = FailureStreak(in: slices, failing: share, for: .console) else { return nil }
+        var threshold = FailureStreak.Threshold.console
+        threshold.minFailures = series.minFailures
+        guard let streak = FailureStreak(in: slices, failing: share, for: threshold) else { return nil }
         let worstRow = rows.max { $0.failureCount(since: streak.start) < $1.failureCount(since: streak.start) }
         guard let cause = worstRow?.cause else { return nil }
 

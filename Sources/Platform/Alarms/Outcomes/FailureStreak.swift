@@ -14,6 +14,7 @@ struct FailureStreak {
         ///
         /// Two bursts are therefore never a streak, but a job that fails every ten minutes becomes one.
         let maxPauseShare: Double
+        var minFailures = 1
     }
 
     /// How many of the requests must fail.
@@ -29,6 +30,10 @@ struct FailureStreak {
     private static let now = Instant.origin
     /// How much earlier than the threshold the last failure may be, so that we need not wait for one more request.
     private static let slack = Duration.seconds(10)
+    /// How much of a request's wait counts toward the threshold.
+    ///
+    /// A request that times out has been failing since it arrived. The limit keeps one burst from being a streak.
+    private static let maxCountedWait = Duration.seconds(40)
     /// A program has gone away after this long without failing, or after twice its longest pause.
     private static let minSilence = Duration.seconds(30)
     /// A program has recovered after this long without failing, if `recoveryCount` requests were served since.
@@ -69,13 +74,16 @@ struct FailureStreak {
             start = newest.start
             end = newest.end
 
+            var failed = 0
             for slice in newestFirst {
+                failed += slice.failed
                 longestPause = max(longestPause, start - slice.end)
                 start = min(start, slice.start)
                 let length = end - start
-                let isLong = now - start >= threshold.duration && length >= threshold.duration - slack
+                let required = threshold.duration - min(slice.wait, maxCountedWait)
+                let isLong = now - start >= required && length >= required - slack
                 let isSteady = longestPause <= length * threshold.maxPauseShare
-                if isLong, isSteady { return }
+                if isLong, isSteady, failed >= threshold.minFailures { return }
             }
             return nil
         }

@@ -19,7 +19,7 @@ package struct Outcome: Sendable {
         /// It makes the gateway calls that need no key.
         case keyless(address: String)
         case subscriber(id: String)
-        /// The sender of a push. Anyone can pose as WeChat, unless the push is signed with the app's Token.
+        /// The sender of a push. It is verified if it has signed this push or an earlier one with an app's Token.
         case weChat(isVerified: Bool)
     }
 
@@ -37,6 +37,10 @@ package struct Outcome: Sendable {
     let app: String?
     let path: String?
     let failure: Message?
+    /// WeChat's error about one user, such as a bad login code, in a request that otherwise counts as served.
+    package var userError: Message?
+    /// How long the request took to fail.
+    package var wait = Duration.zero
 
     /// Creates an outcome, whose strings must be short and free of secrets.
     ///
@@ -47,6 +51,12 @@ package struct Outcome: Sendable {
         self.app = app
         self.path = path
         self.failure = failure
+    }
+
+    /// The only series in which a `userError` counts as a failure, or nil if this request cannot have one.
+    var userErrorSeries: OutcomeSeries? {
+        guard case .client = program, kind == .call || kind == .login, failure == nil else { return nil }
+        return OutcomeSeries(program: program, kind: kind, app: app, countsUserErrors: true)
     }
 
     /// Calls `body` with each series that this outcome counts toward, without allocating.

@@ -11,9 +11,19 @@ struct OutcomeSeries: Hashable, Codable, Sendable {
     var path: String?
     /// The failure's code, for callers that are known only by their address.
     var reason: String?
+    /// Whether errors about one user count as failures.
+    ///
+    /// If every user gets one, the program is probably at fault.
+    var countsUserErrors = false
+
+    /// The fewest failures that can be reported.
+    ///
+    /// A few user errors in a row are a coincidence.
+    var minFailures: Int { countsUserErrors ? 10 : 1 }
 
     var pool: Pool {
         switch program {
+        case .client where countsUserErrors: .paths
         case .client: path == nil ? .knownPrograms : .paths
         case .subscriber, .weChat(isVerified: true): .knownPrograms
         case .lockedOut, .unknown(_, credential: .some): .credentials
@@ -23,7 +33,7 @@ struct OutcomeSeries: Hashable, Codable, Sendable {
 
     /// Whether failures show that one of the operator's programs is broken.
     ///
-    /// The other series may be a scanner, or one path of a program that works otherwise. They are reported only if
-    /// all their requests fail, and only on the console.
+    /// The other series may be a scanner, bad input from users, or one path of a program that works otherwise. They are
+    /// reported only if all their requests fail, and only on the console.
     var isConclusive: Bool { pool == .knownPrograms || pool == .credentials }
 }

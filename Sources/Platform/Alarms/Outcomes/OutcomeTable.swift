@@ -4,7 +4,7 @@ import Localization
 
 /// One node's recent outcomes.
 ///
-/// It tracks a series only while some node has seen it fail, so the table of a healthy cluster is empty. Nodes send it
+/// It tracks a series only while some node has seen it fail, so the table of a healthy cluster is small. Nodes send it
 /// to each other. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct OutcomeTable: Equatable, Codable, Sendable {
     /// The requests of up to `sliceLength`, from the first to the last.
@@ -13,6 +13,8 @@ package struct OutcomeTable: Equatable, Codable, Sendable {
         var end: Instant
         var served = 0
         var failed = 0
+        /// The longest that one of the requests took to fail.
+        var wait = Duration.zero
     }
 
     struct Row: Equatable, Codable {
@@ -26,16 +28,19 @@ package struct OutcomeTable: Equatable, Codable, Sendable {
 
         var hasFailures: Bool { slices.contains { $0.failed > 0 } }
 
-        fileprivate mutating func add(_ failure: Message?, at now: Instant) {
+        fileprivate mutating func add(_ failure: Message?, after wait: Duration, at now: Instant) {
             let hasOpenSlice = slices.last.map { now - $0.start < sliceLength } ?? false
             if !hasOpenSlice {
-                slices.removeFirst(slices.count < maxSlices ? 0 : 1)
+                if slices.count == maxSlices {
+                    slices.removeFirst()
+                }
                 slices.append(Slice(start: now, end: now))
             }
             let last = slices.count - 1
             slices[last].end = now
             if let failure {
                 slices[last].failed += 1
+                slices[last].wait = max(slices[last].wait, wait)
                 vote(for: failure)
             } else {
                 slices[last].served += 1
@@ -68,11 +73,15 @@ package struct OutcomeTable: Equatable, Codable, Sendable {
     }
 
     mutating func add(_ outcome: Outcome, at now: @autoclosure () -> Instant) {
-        outcome.forEachSeries { series in
-            if outcome.failure != nil {
+        func count(_ failure: Message?, in series: OutcomeSeries) {
+            if failure != nil {
                 track(series)
             }
-            rows[series]?.add(outcome.failure, at: now())
+            rows[series]?.add(failure, after: outcome.wait, at: now())
+        }
+        outcome.forEachSeries { count(outcome.failure, in: $0) }
+        if let series = outcome.userErrorSeries {
+            count(outcome.userError, in: series)
         }
     }
 

@@ -21,6 +21,10 @@ package final class Attribution: Sendable {
         package var rid: String?
         /// Why the request failed, if the handler returns a response or throws a less specific error.
         package var error: Message?
+        /// See `Outcome.userError`.
+        package var userError: Message?
+        /// How long a gateway call took.
+        package var wait = Duration.zero
         /// Nil if the request's outcome is not counted, as for health checks and operators' requests.
         package var kind: Outcome.Kind?
         /// The path, with any possible secrets masked.

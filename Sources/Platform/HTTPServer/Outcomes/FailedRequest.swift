@@ -48,9 +48,9 @@ struct FailedRequest {
         var cause = cause
         let program: Outcome.Program
 
-        if let holder, holder.key.hasExpired {
-            program = .lockedOut(client: holder.client.id, address: address.description)
-            cause = .keyExpired(client: holder.client.id)
+        if let id = credential.flatMap(directory.ownerOfExpiredKey) {
+            program = .lockedOut(client: id, address: address.description)
+            cause = .keyExpired(client: id)
         } else if let id = client ?? holder?.client.id {
             let isLockedOut = directory.client(id: id)?.mayConnect(from: address) == false
             program = isLockedOut ? .lockedOut(client: id, address: "\(address)") : requester.program(acceptedAs: id)
@@ -59,7 +59,9 @@ struct FailedRequest {
         }
 
         let app = details.app?.rawValue ?? requestedApp.map(directory.displayName)
-        return Outcome(of: kind, by: program, app: app, path: details.path, failure: cause)
+        var outcome = Outcome(of: kind, by: program, app: app, path: details.path, failure: cause)
+        outcome.wait = details.wait
+        return outcome
     }
 
     private var directory: Directory { requester.directory }

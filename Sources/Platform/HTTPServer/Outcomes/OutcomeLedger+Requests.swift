@@ -34,7 +34,9 @@ extension OutcomeLedger {
             record(request.outcome(of: kind, cause: cause))
         } else if let client = details.client {
             let program = requester.program(acceptedAs: client)
-            record(Outcome(of: kind, by: program, app: details.app?.rawValue, path: details.path, failure: nil))
+            var outcome = Outcome(of: kind, by: program, app: details.app?.rawValue, path: details.path, failure: nil)
+            outcome.userError = details.userError
+            record(outcome)
         }
     }
 

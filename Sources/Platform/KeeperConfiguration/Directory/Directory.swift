@@ -38,12 +38,16 @@ package final class Directory: Sendable {
     /// Every app's subscribers, in configuration order.
     package let subscribers: [Subscriber]
     private let holdersByDigest: [[UInt8]: KeyHolder]
+    /// The client ids of rotated and revoked keys, by hex-encoded digest.
+    ///
+    /// The clients may no longer exist.
+    private let formerOwners: [String: String]
     private let clientsByID: [String: Client]
     private let appIndicesByID: [String: Int]
     private let appIndicesByCorporation: [String: [Int]]
     private let networksByPermission: [Client.Permission: Set<Network>]
 
-    package init(_ configuration: Configuration, mayBeIncomplete: Bool = false) {
+    package init(_ configuration: Configuration, mayBeIncomplete: Bool = false, formerOwners: [String: String] = [:]) {
         var holdersByDigest: [[UInt8]: KeyHolder] = [:]
         var clientsByID: [String: Client] = [:]
         var networksByPermission: [Client.Permission: Set<Network>] = [:]
@@ -74,6 +78,7 @@ package final class Directory: Sendable {
         self.mayBeIncomplete = mayBeIncomplete
         subscribers = configuration.apps.flatMap(\.subscribers)
         self.holdersByDigest = holdersByDigest
+        self.formerOwners = formerOwners
         self.clientsByID = clientsByID
         self.networksByPermission = networksByPermission
         self.appIndicesByID = appIndicesByID
@@ -138,6 +143,14 @@ package final class Directory: Sendable {
         let key = key.trimmed
         guard key.utf8.count <= Self.maxKeyBytes else { return nil }
         return holdersByDigest[Crypto.sha256(key.utf8)]
+    }
+
+    /// Returns the id of the client that an expired or revoked key belonged to, or nil for any other key.
+    package func ownerOfExpiredKey(_ key: String) -> String? {
+        guard key.utf8.count <= Self.maxKeyBytes else { return nil }
+        let digest = Crypto.sha256(key.trimmed.utf8)
+        guard let holder = holdersByDigest[digest] else { return formerOwners[digest.hex] }
+        return holder.key.hasExpired ? holder.client.id : nil
     }
 
     /// Whether this is a client's key, including an expired one.

@@ -41,6 +41,9 @@ struct Retry {
     /// Whether WeChat rejects this node's settings for the app, usually its AppSecret.
     var isStopped: Bool { backoff?.reaction == .stop }
 
+    /// Whether the settings that WeChat rejected have been reloaded, and have not been tried since.
+    var isResumed: Bool { isFailing && failureCount > 0 && backoff == nil }
+
     var isFailing: Bool { lastFailure != nil }
 
     /// Whether the failure is a network problem that other nodes might not have.
