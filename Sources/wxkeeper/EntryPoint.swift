@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import CLinux
+import FoundationEssentials
 import Glibc
 
 /// Sets up the process and runs the command in a task, leaving the main thread free for `StopSignals`.
@@ -18,10 +19,11 @@ enum EntryPoint {
         let canStartThreads = startThread {}
         guard canStartThreads else { exit(with: CommandError(.failed, CommandPhrase.noThreads)) }
 
-        Task.detached { await runCommand() }
+        let arguments = Array(commandLine.dropFirst())
+        Task.detached { await runCommand(arguments) }
 
         // `clinux_block_signals` made the same check before `main`, and the two must agree.
-        let isServing = CommandLine.arguments.dropFirst().first == "serve"
+        let isServing = arguments.first == "serve"
         if isServing {
             StopSignals.handle()
         }
@@ -30,9 +32,19 @@ enum EntryPoint {
         }
     }
 
-    private static func runCommand() async {
+    /// The program's name and arguments.
+    ///
+    /// Swift looks for them next to the environment, and finds none if a preloaded library such as libfaketime has
+    /// moved that by calling `setenv`. The kernel has them too, each followed by a zero byte.
+    private static var commandLine: [String] {
+        guard CommandLine.arguments.isEmpty else { return CommandLine.arguments }
+        let bytes = FileManager.default.contents(atPath: "/proc/self/cmdline") ?? Data()
+        return bytes.dropLast().split(separator: 0, omittingEmptySubsequences: false).map { String(utf8: $0) }
+    }
+
+    private static func runCommand(_ arguments: [String]) async {
         do {
-            var command = try Wxkeeper.parseAsRoot()
+            var command = try Wxkeeper.parseAsRoot(arguments)
             if var asyncCommand = command as? any AsyncParsableCommand {
                 try await asyncCommand.run()
             } else {

@@ -68,6 +68,7 @@ tests:
       - { series: 'wxkeeper_alarms{job="events-waiting",kind="events-waiting"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="blocked",kind="subscriber-blocked"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="rotation",kind="secret-rotation"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="mirror",kind="mirror-write-failed"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="events-lost",kind="events-lost"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="inbox-filling",kind="inbox-filling"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="inbox-failing",kind="inbox-failing"}', values: '_x4 1x60' }
@@ -127,6 +128,7 @@ tests:
           - { labels: '{alertname="WxkeeperEventsWaiting",job="events-waiting",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperSubscriberBlocked",job="blocked",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperSecretRotation",job="rotation",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperMirrorWriteFailed",job="mirror",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperEventsLost",job="events-lost",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperInboxFilling",job="inbox-filling",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperInboxFailing",job="inbox-failing",severity="critical"}', value: 1 }

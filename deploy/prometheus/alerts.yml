@@ -102,6 +102,14 @@ groups:
             Redis password.
           runbook: docs/reference/operating.md#alarms
 
+      - alert: WxkeeperMirrorWriteFailed
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="mirror-write-failed"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A token cannot be published in Redis
+          description: Programs that read it there get no new token. See the console for the cause.
+          runbook: docs/reference/operating.md#alarms
+
       - alert: WxkeeperSecretRotation
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="secret-rotation"}) > 0
         labels: { severity: warning }

@@ -467,7 +467,7 @@ package struct Node: Sendable {
         }
 
         let isUpToDate = observeChanges(in: reply)
-        if isUpToDate, !reply.isLeaseForeign, lease.admission != .excluded {
+        if isUpToDate, !reply.isLeaseForeign, lease.admission.mayLead {
             state.confirmedAt = sentAt
         }
         bringNextTickForward(isUpToDate: isUpToDate, lastSentAt: sentAt)
@@ -519,7 +519,7 @@ package struct Node: Sendable {
     }
 
     private mutating func observeRecords(_ ids: [CredentialID], in reply: StoreReply, sentAt: Instant) {
-        var hasForeignData = reply.isLeaseForeign || reply.hasForeignMembers || lease.admission == .excluded
+        var hasForeignData = reply.isLeaseForeign || reply.hasForeignMembers || !lease.admission.mayLead
         for (id, record) in zip(ids, reply.records) where credentials.contains(id) {
             if record?.isForeign == true {
                 hasForeignData = true

@@ -1,3 +1,4 @@
+import Alarms
 import KeeperConfiguration
 import KeeperCore
 import KeeperStore
@@ -23,6 +24,7 @@ final class MirrorWriter: Sendable {
     private let table: ReadTable
     private let directory: CurrentDirectory
     private let store: any Store
+    private let board: AlarmBoard
     private let clock: NodeClock
     private let logger: ThrottledLogger
 
@@ -32,13 +34,23 @@ final class MirrorWriter: Sendable {
     ///
     /// They wait here for a retry, so that a key that Redis keeps rejecting does not block the others.
     private let failed = Mutex<Set<AppID>>([])
+    /// The last error from a write since the previous check.
+    private let recentError = Mutex<StoreError?>(nil)
     private let needsCleanup = Atomic(false)
     private let wakeUps = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
-    init(table: ReadTable, directory: CurrentDirectory, store: any Store, clock: NodeClock, logger: Logger) {
+    init(
+        table: ReadTable,
+        directory: CurrentDirectory,
+        store: any Store,
+        board: AlarmBoard,
+        clock: NodeClock,
+        logger: Logger
+    ) {
         self.table = table
         self.directory = directory
         self.store = store
+        self.board = board
         self.clock = clock
         self.logger = ThrottledLogger(logger)
     }
@@ -93,10 +105,21 @@ final class MirrorWriter: Sendable {
 
     private func checkPeriodically() async {
         while await Task.pause(for: Self.checkInterval) {
+            updateAlarm()
             if isLeader {
                 updateAll()
             }
         }
+    }
+
+    private func updateAlarm() {
+        var alarms: [Alarm] = []
+        let error = recentError.withLock { $0.take() }
+        // A problem with the whole store has its own alarm.
+        if let error, error.rejection != nil, table.node.isStoreWorking {
+            alarms = [Alarm(.mirrorWriteFailed(cause: error.message))]
+        }
+        board.set(alarms, from: "mirrors")
     }
 
     private func retryPeriodically() async {
@@ -126,6 +149,7 @@ final class MirrorWriter: Sendable {
             try await store.mirror(mirrors, before: .now + Self.timeout)
         } catch {
             logger.log(.mirrorWriteFailed(cause: error.message))
+            recentError.withLock { $0 = error }
             failed.withLock { $0.formUnion(batch) }
         }
     }

@@ -88,7 +88,14 @@ package final class NodeService: Sendable {
             history: historyWriter,
             logger: logger
         )
-        mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
+        mirrors = MirrorWriter(
+            table: table,
+            directory: directory,
+            store: store,
+            board: alarms.board,
+            clock: clock,
+            logger: logger
+        )
         inventories = InventoryMonitor(initial.registry.file, peers: peers, table: table)
         memberMonitor = MemberMonitor(
             store: roster,

@@ -15,6 +15,9 @@ package struct RosterStore: Sendable {
         package let time: Instant
         /// Identifies this version of the value.
         var mark = ""
+
+        /// Whether there is a value that this node cannot decrypt.
+        package var isForeign: Bool { contents.isEmpty && !mark.isEmpty }
     }
 
     private static let name = "roster"

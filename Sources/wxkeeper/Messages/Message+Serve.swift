@@ -111,6 +111,21 @@ extension Message {
         )
     }
 
+    static func cannotPublishInCluster(_ app: AppID) -> Message {
+        Message(
+            code: "publish-unsupported",
+            severity: .warning,
+            summary: Localized(
+                en: "app \(app) uses publish, which is not supported with Redis Cluster",
+                zh: "应用 \(app) 配置了 publish，但 Redis Cluster 不支持该配置项"
+            ),
+            advice: Localized(
+                en: "point its programs at wxkeeper, then run `wxkeeper app set \(app) --set 'publish=[]'`",
+                zh: "请让业务程序直接从 wxkeeper 获取 token，再执行 `wxkeeper app set \(app) --set 'publish=[]'`"
+            )
+        )
+    }
+
     package static func subscriberCannotPull(_ subscriber: String, client: String, exists: Bool) -> Message {
         let reason =
             if exists {

@@ -1,5 +1,6 @@
 import KeeperConfiguration
 import Localization
+import RedisClient
 
 /// The problems that appear only when the configuration and the run-time changes are combined.
 ///
@@ -15,6 +16,11 @@ struct DirectoryReview {
         warnings += directory.subscribers.filter(\.isBlocked).map { .subscriberOutsideNetworks($0.id.description) }
         if directory.configuration.apps.isEmpty, !directory.mayBeIncomplete {
             warnings.append(.noApps(stateDirectory: directory.configuration.node.state))
+        }
+
+        // A run-time app may have been added before the move to Redis Cluster.
+        if directory.configuration.cluster?.redis.isCluster == true {
+            errors = directory.configuration.apps.filter { !$0.mirrors.isEmpty }.map { .cannotPublishInCluster($0.id) }
         }
 
         for subscriber in directory.subscribers {

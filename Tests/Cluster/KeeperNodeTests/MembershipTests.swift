@@ -38,10 +38,24 @@ struct MembershipTests {
         membership.roster.register(b, as: .running, at: .origin)
         var node = NodeState(me: a)
         node.isStoreReachable = true
+        node.confirmedAt = .origin
         node.update(members: [SeenMember(b, silence: .seconds(3600))])
 
         #expect(membership.observe(node, at: .seconds(10)) == [])
         #expect(membership.observe(node, at: .seconds(13)) == [.nodeLost(b.name)])
+    }
+
+    @Test(arguments: [true, false])
+    func `a process with our name at another address has crashed only if it stays silent`(isSilent: Bool) {
+        var membership = Membership(roster: Roster(), storeOffset: .zero)
+        membership.roster.register(Member(name: a.name, incarnation: 9, address: "other"), as: .running, at: .origin)
+        var node = NodeState(me: a)
+        node.confirmedAt = .seconds(1)
+        #expect(membership.observe(node, at: .seconds(1)) == [])
+
+        node.confirmedAt = .seconds(3)
+        node.duplicateName = isSilent ? nil : .init(address: "other", until: .seconds(8))
+        #expect(membership.observe(node, at: .seconds(3)) == (isSilent ? [.nodeCrashed(a.name)] : []))
     }
 
     @Test(arguments: [([1, 2], false), ([1, 2, 3000], true), ([601, 602, 603], false)])

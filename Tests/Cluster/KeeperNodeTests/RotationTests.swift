@@ -1,6 +1,6 @@
-import KeeperCore
 import Testing
 
+@testable import KeeperCore
 @testable import KeeperNode
 
 @Suite struct RotationTests {
@@ -48,6 +48,17 @@ import Testing
         #expect(status(of: [removed, swapped])?.needs == [.data(other)])
         #expect(status(of: [added, original])?.lacking == other)
         #expect(status(of: [removed]) == nil)
+    }
+
+    @Test(arguments: [(119, false), (120, true)])
+    func `a node may lead once the nodes with another secret have stayed away`(seconds: Int, mayLead: Bool) {
+        var reply = StoreReply(server: 1, time: .origin)
+        reply.heartbeat = Heartbeat(epoch: 1, beat: 1)
+        var admission = Admission.excluded
+
+        admission.observe(reply, at: .seconds(1000))
+        admission.observe(reply, at: Instant(.seconds(1000 + seconds)))
+        #expect(admission.mayLead == mayLead)
     }
 
     /// The ledger of a node that has started and shut down with each of these configurations.

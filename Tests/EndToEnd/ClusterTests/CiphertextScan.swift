@@ -6,7 +6,9 @@ import TestSupport
 ///
 /// Like an attacker, it ignores GCM's tag. So it needs no contexts, and also finds fragments in SQLite's unused space.
 struct CiphertextScan {
-    static let purposes = ["store lab ", "registry log lab", "registry file lab", "events", "traffic lab"]
+    static let purposes = [
+        "store lab ", "registry log lab", "registry file lab", "events", "traffic lab", "roster lab",
+    ]
 
     private static let nonceBytes = 12
     /// The nonce and almost two blocks, which random bytes are very unlikely to match.
@@ -40,6 +42,8 @@ struct CiphertextScan {
         for node in cluster.nodes {
             let file = FileManager.default.contents(atPath: "\(cluster.sandbox.path)/state-\(node.name)/registry")
             candidates.insert(Array(file?.dropFirst("cluster: lab\n".count).prefix(Self.sampleBytes) ?? Data()))
+            let roster = FileManager.default.contents(atPath: "\(cluster.sandbox.path)/state-\(node.name)/roster")
+            candidates.insert(Array(roster?.prefix(Self.sampleBytes) ?? Data()))
         }
         candidates.remove([])
     }

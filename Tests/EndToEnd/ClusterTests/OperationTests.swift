@@ -171,9 +171,13 @@ import WeChatSimulator
             for node in cluster.nodes where node !== misconfigured {
                 try await node.stop()
             }
+            try await cluster.redis.run("SET", cluster.redisKey("roster"), "foreign")
             let entry = { try await cluster.redis.run("HGET", cluster.redisKey("nodes"), misconfigured.name) }
-            let lastTick = try await entry()
-            try await eventually("the node ticks again") { try await entry() != lastTick }
+            for _ in 1...2 {
+                let lastTick = try await entry()
+                try await eventually("the node ticks again") { try await entry() != lastTick }
+            }
+            #expect(try await cluster.redis.run("GET", cluster.redisKey("roster")) == "foreign")
             #expect(try await cluster.redis.run("HGET", cluster.redisKey("lease"), "node") == "")
         }
     }

@@ -186,7 +186,7 @@ extension LabNode {
         try await eventually("node \(name) is ready") { await http.isOK("/readyz") }
     }
 
-    fileprivate func expectRejection(by command: String, saying text: String) async throws {
+    func expectRejection(by command: String, saying text: String) async throws {
         let arguments = ["60", try Program.find("wxkeeper"), command, "--config", file]
         let result = try await ProcessResult(running: "timeout", arguments)
         #expect((result.output + result.errors).contains(text))

@@ -198,6 +198,23 @@ import WeChatSimulator
         return keys.count { !$0.hasPrefix("wxkeeper:") }
     }
 
+    @Test func aRunTimeAppThatCannotPublishIsReported() async throws {
+        try await withCluster {
+            $0.nodes = 1
+        } do: { cluster in
+            let node = cluster.nodes[0]
+            let secret = String(repeating: "a1", count: 16)
+            cluster.wechat.put(SimulatedApp(id: "wxadded", secret: secret))
+            try await cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~wxkeeper:*")
+            let settings = #"{"secret":"\#(secret)","publish":["seed"]}"#
+            try await cluster.admin(0).send("PUT", "/admin/apps/wxadded", json: settings)
+            try await eventually(node.http, shows: "mirror-write-failed")
+
+            try node.configure(replacing: "redis://", with: "redis+cluster://")
+            try await node.expectRejection(by: "check", saying: "app wxadded uses publish")
+        }
+    }
+
     @Test(arguments: [(stable, "wxunknown"), ("[seed]", "[]")])
     func aTokenIsDeletedFromAKeyThatItsAppNoLongerPublishes(old: String, new: String) async throws {
         try await withCluster {

@@ -11,6 +11,19 @@ import Testing
         }
     }
 
+    @Test func argumentsSurviveAPreloadedLibraryThatSetsAVariable() async throws {
+        try await Machine.with { machine in
+            // A constructor would run after the Swift runtime's. Like libfaketime, intercept an earlier call.
+            let source = #"int __cxa_atexit(void) { return setenv("FAKETIME_SHARED", "1", 0); }"#
+            try machine.sandbox.write(source, to: "early.c")
+            try await machine.run("clang -shared -fPIC -include stdlib.h -o early.so early.c").checked()
+
+            let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper serve --event-loops 0")
+
+            #expect(result.terminationStatus == .exited(64))
+        }
+    }
+
     @Test(arguments: [
         ("serve", 78),
         ("serve --event-loops 0", 64),

@@ -59,6 +59,32 @@ import Testing
         }
     }
 
+    @Test func `a clock that jumps forward is believed only after three days`() {
+        let day: TimeInterval = 86_400
+        let start = ContinuousClock.now
+        let date = Date(timeIntervalSince1970: 0)
+        var clock = ExpiryClock()
+        _ = clock.time(given: date, at: start)
+
+        #expect(clock.time(given: date + 10 * day, at: start + .seconds(day)) == date + day)
+        #expect(clock.time(given: date + 12 * day, at: start + .seconds(3 * day)) == date + 12 * day)
+    }
+
+    @Test func `a large outbox is not rebuilt, because pushes would wait`() async throws {
+        try await withOutbox { outbox, folder in
+            // A rebuild changes the schema cookie in SQLite's header.
+            let cookie = { FileManager.default.contents(atPath: "\(folder)/outbox.sqlite")?[40..<44] }
+            let events = try await outbox.add(events: (1...25).map { event($0, size: 400_000) })
+            let original = cookie()
+            try await outbox.eraseDeletedData()
+            #expect(cookie() == original)
+
+            try await outbox.apply(events.map { .settle(.delivered($0.key)) })
+            try await outbox.eraseDeletedData()
+            #expect(cookie() != original)
+        }
+    }
+
     @Test func `a drained outbox releases its disk space`() async throws {
         try await withOutbox { outbox, folder in
             let events = try await outbox.add(events: (1...20).map { event($0, size: 100_000) })

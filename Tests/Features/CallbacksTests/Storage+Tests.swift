@@ -82,6 +82,6 @@ extension SharedQueue {
     }
 
     func snapshot() async throws -> Snapshot {
-        try await exchangeReports(outbox: "test", text: "")
+        try await exchangeReports(outbox: "test", text: "", at: .now)
     }
 }

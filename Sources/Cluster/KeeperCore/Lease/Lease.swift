@@ -38,7 +38,7 @@ struct Lease {
     ///
     /// If `defers` is true, the node leaves a released lease to other nodes, but still takes an expired one.
     func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
-        guard now >= cooldownEnd, admission != .excluded else { return }
+        guard now >= cooldownEnd, admission.mayLead else { return }
         tick.highestEpoch = epoch
 
         let isEligible = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
@@ -55,7 +55,7 @@ struct Lease {
     /// Updates the lease from the store's reply to a tick.
     /// - Returns: whether this node has begun a new term.
     mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) -> Bool {
-        admission.observe(reply)
+        admission.observe(reply, at: context.now)
         guard reply.holder?.incarnation == context.incarnation else {
             follow(reply, &context)
             return false

@@ -61,6 +61,12 @@ package struct NodeState: Sendable {
     /// The other nodes that were alive when the store last replied, and so could take over.
     package var peers: [Member] { members.filter { !$0.isMissing && $0.member.name != me.name }.map(\.member) }
 
+    /// Whether another process has recently sent a heartbeat under this node's name.
+    package func hasDuplicateName(at now: Instant) -> Bool {
+        guard let duplicateName else { return false }
+        return now < duplicateName.until
+    }
+
     /// The current leader, or nil if there is none or its lease has expired.
     package func leader(at now: Instant) -> Member? { now < leaseEnd ? holder : nil }
 

@@ -149,10 +149,14 @@ final class MemberMonitor: Sendable {
 
                 var next = current
                 let events = change(&next)
-                if next.roster != stored {
+                // A node with the wrong secret must not replace the cluster's copy.
+                let mayWrite = !reading.isForeign || table.node.knowsMembers(at: clock.now)
+                if next.roster != stored, mayWrite {
                     guard try await store.replace(reading, with: JSON.encode(next.roster)) else { continue }
                 }
-                next.hasRegistered = true
+                if next.roster.contains(table.node.me) {
+                    next.hasRegistered = true
+                }
                 await adopt(next, recording: events)
                 return .success(())
             }

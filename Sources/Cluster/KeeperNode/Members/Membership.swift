@@ -16,6 +16,7 @@ struct Membership {
     /// Until then, another process with our name is our predecessor. Afterwards it is a duplicate, not a crash.
     var hasRegistered = false
 
+    private var firstHeartbeatAt: Instant?
     private var silentSince: [Incarnation: Instant] = [:]
     private var absentSince: [Incarnation: Instant] = [:]
 
@@ -28,6 +29,7 @@ struct Membership {
 
     /// Brings the roster up to date, and returns the events for the history.
     mutating func observe(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
+        firstHeartbeatAt = firstHeartbeatAt ?? node.confirmedAt
         let events = register(node, at: now) + recordCrashes(node, at: now) + recordLosses(node, at: now)
 
         let previous = absentSince
@@ -41,6 +43,7 @@ struct Membership {
     private mutating func register(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
         // Without heartbeats, the other nodes would only declare this one lost again.
         if hasRegistered, !node.isStoreReachable, !node.isDraining { return [] }
+        if mayNameBeInUse(node, at: now) { return [] }
 
         let me = node.me
         var hasPredecessorCrashed = false
@@ -49,6 +52,20 @@ struct Membership {
         }
         roster.register(me, as: node.isDraining ? .stopped : .running, at: now + storeOffset)
         return hasPredecessorCrashed ? [.nodeCrashed(me.name)] : []
+    }
+
+    /// Whether the entry for our name belongs to another process that may still be running.
+    ///
+    /// At our own address, that is presumably our predecessor. At another, it gets time to send a heartbeat.
+    private func mayNameBeInUse(_ node: NodeState, at now: Instant) -> Bool {
+        guard let entry = roster.entries[node.me.name], !entry.phase.hasEnded else { return false }
+        if entry.incarnation == node.me.incarnation { return false }
+        // A node that is shutting down no longer looks for duplicates.
+        if node.hasDuplicateName(at: now) || node.isDraining { return true }
+        if entry.address == node.me.address { return false }
+
+        guard let firstHeartbeatAt else { return true }
+        return !node.isConfirmed(since: firstHeartbeatAt + Self.suspectAfter)
     }
 
     private mutating func recordCrashes(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
@@ -65,7 +82,8 @@ struct Membership {
     private mutating func recordLosses(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
         let previous = silentSince
         silentSince = [:]
-        guard node.isStoreReachable else { return [] }
+        // A node with the wrong secret is never confirmed, and cannot read the heartbeats.
+        guard node.isStoreReachable, node.confirmedAt != nil else { return [] }
 
         let alive = node.members.filter { $0.silence < Self.suspectAfter }.map(\.member.name)
         var events: [HistoryEvent] = []

@@ -48,6 +48,8 @@ struct Roster: Equatable, Codable {
 
     var removed: Set<NodeName> { Set(entries.filter { $0.value.phase == .removed }.keys) }
 
+    func contains(_ process: Member) -> Bool { entries[process.name]?.incarnation == process.incarnation }
+
     /// Takes the newer entry for each node, and the other copy's entry in a tie.
     mutating func merge(_ other: Roster) {
         entries.merge(other.entries) { ours, theirs in ours.rank > theirs.rank ? ours : theirs }

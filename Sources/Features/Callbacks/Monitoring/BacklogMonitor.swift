@@ -37,6 +37,7 @@ final class BacklogMonitor: Sendable {
         var firstReadingAt: ContinuousClock.Instant?
         var isDiskTested = false
         var hasPurged = false
+        var expiryClock = ExpiryClock()
     }
 
     /// How long to wait for confirmations.
@@ -100,7 +101,8 @@ final class BacklogMonitor: Sendable {
     }
 
     private func exchangeReports() async {
-        let diskError = await readOutbox()
+        let time = state.withLock { $0.expiryClock.time(given: .now, at: .now) }
+        let diskError = await readOutbox(at: time)
         let (own, summary) = state.withLock { ($0.own, $0.summary) }
 
         var overview = InboxOverview(own: own, redis: nil)
@@ -108,7 +110,8 @@ final class BacklogMonitor: Sendable {
             do {
                 let snapshot = try await shared.exchangeReports(
                     outbox: summary.id,
-                    text: keyring.encryptReport(own.truncated)
+                    text: keyring.encryptReport(own.truncated),
+                    at: time
                 )
                 let peers = await peers(in: snapshot, besides: PeerReport(outbox: summary.id, age: .zero, content: own))
                 overview = InboxOverview(own: own, peers: peers, redis: snapshot)
@@ -127,7 +130,7 @@ final class BacklogMonitor: Sendable {
     }
 
     /// Updates this node's report from the outbox, and returns any disk error.
-    private func readOutbox() async -> StoreError? {
+    private func readOutbox(at time: Date) async -> StoreError? {
         // Test the disk up front, so that operators learn it is unwritable before a push fails.
         if store.diskError != nil || !state.withLock({ $0.isDiskTested }) {
             await store.testDisk()
@@ -136,7 +139,7 @@ final class BacklogMonitor: Sendable {
 
         var error = store.diskError
         do throws(StoreError) {
-            try await store.outbox.expire(at: .now)
+            try await store.outbox.expire(at: time)
             let summary = try await store.outbox.summary()
             state.withLock { $0.summary = summary }
         } catch let readingError {

@@ -89,7 +89,7 @@ package final class SharedQueue: Sendable {
         do {
             _ = try await queue.offer([event], note: "check", subscriberCount: 1)
             _ = try await queue.claim(Claim(limit: 1), from: subscriber)
-            _ = try await queue.exchangeReports(outbox: "check", text: "")
+            _ = try await queue.exchangeReports(outbox: "check", text: "", at: .now)
             try await queue.settle([.delivered(event.key)])
         } catch {
             failure = error
@@ -217,8 +217,10 @@ package final class SharedQueue: Sendable {
     }
 
     /// Publishes this node's report, drops expired events, and reads the state of the cluster.
-    func exchangeReports(outbox: String, text: String) async throws(StoreError) -> Snapshot {
-        let reply = try await run("exchangeReports", [outbox, text])
+    ///
+    /// An event must have expired both at `time` and by Redis's clock, because either may be wrong.
+    func exchangeReports(outbox: String, text: String, at time: Date) async throws(StoreError) -> Snapshot {
+        let reply = try await run("exchangeReports", [outbox, text, "\(time.unixMilliseconds)"])
         var snapshot = Snapshot(bytes: reply[0].number)
         for row in reply[1].elements {
             guard let subscriber = Subscriber.ID(queueName: row[0].text) else { continue }

@@ -330,12 +330,13 @@ end
 
 -- Lists the largest queues and drops their expired events. Expired events get no receipt, because only the node that
 -- received an event may give up on it.
-local function largestQueues()
+local function largestQueues(nodeTime)
+  local cutoff = math.min(now, nodeTime) - MAX_AGE
   local rows, removalsLeft = {}, MAX_CHANGES
   for _, name in ipairs(redis.call('ZRANGE', sizesKey, -MAX_REPORTED_QUEUES - 1, -1)) do
     if name ~= TOTAL then
       local queue = openQueue(name)
-      local expired = redis.call('ZRANGEBYSCORE', queue.ids, '-inf', digits(now - MAX_AGE), 'LIMIT', 0, removalsLeft)
+      local expired = redis.call('ZRANGEBYSCORE', queue.ids, '-inf', digits(cutoff), 'LIMIT', 0, removalsLeft)
       for _, id in ipairs(expired) do
         remove(queue, id)
         removalsLeft = removalsLeft - 1
@@ -370,12 +371,12 @@ local function recentLosses()
   return rows
 end
 
-function scripts.exchangeReports(outbox, text)
+function scripts.exchangeReports(outbox, text, nodeTime)
   if redis.call('HLEN', reportsKey) > MAX_REPORTS then redis.call('UNLINK', reportsKey) end
   local reports = nodeReports()
   redis.call('HSET', reportsKey, outbox, digits(now) .. ' ' .. text)
   for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, MAX_AGE / 1000) end
-  local queues = largestQueues()
+  local queues = largestQueues(tonumber(nodeTime))
   local losses = recentLosses()
   return { usedBytes(), queues, reports, losses }
 end

@@ -33,12 +33,15 @@ package final class NodeDatabase: Sendable {
     package static let minFreeBytes = 128 << 20
     /// Without this limit, commands would pile up while the disk hangs.
     private static let maxWaitingCommands = 2000
+    /// Other commands wait while the file is rebuilt, so that has to take much less than `timeout`.
+    private static let maxRebuildBytes = 8 << 20
     /// Without `auto_vacuum`, the file would never shrink after filling the disk.
     private static let settings = """
         PRAGMA auto_vacuum = FULL;
         PRAGMA journal_mode = WAL;
         PRAGMA journal_size_limit = 4194304;
         PRAGMA cache_size = -512;
+        PRAGMA secure_delete = ON;
         """
 
     private enum State {
@@ -63,7 +66,7 @@ package final class NodeDatabase: Sendable {
     private let queue = DispatchQueue(label: "sqlite")
     private let state = Mutex(State.unopened)
     private let waitingCount = Atomic(0)
-    private let hasErased = Atomic(false)
+    private let hasRebuilt = Atomic(false)
 
     /// - Parameters:
     ///   - migrations: The SQL for each version of the schema. Each runs once per file, so only append to this list.
@@ -125,20 +128,22 @@ package final class NodeDatabase: Sendable {
         }
     }
 
-    /// Rebuilds the file and empties its WAL, so that neither keeps the bytes of deleted or overwritten rows.
+    /// Erases the bytes of deleted and overwritten rows from the file and its WAL.
     ///
-    /// Other commands wait meanwhile, so this does its work only once per process, even if the call timed out.
+    /// `secure_delete` misses the copies that SQLite leaves in a page when it moves rows, so this also rebuilds the
+    /// file, once per process. A file of more than 8 MB keeps those copies until it has shrunk and this is called again.
     package func eraseDeletedData() async throws(StoreError) {
         try await perform {
-            if self.hasErased.load(ordering: .relaxed) { return }
-            // SQLite writes one copy to a temporary file, and another to the WAL.
-            let fileBytes = Self.status(of: self.path)?.st_size ?? 0
-            try self.requireFreeSpace(plus: 2 * fileBytes)
             try self.connection().inDatabase { db in
+                try db.checkpoint(.truncate)
+                let fileBytes = Self.status(of: self.path)?.st_size ?? 0
+                guard fileBytes <= Self.maxRebuildBytes, !self.hasRebuilt.load(ordering: .relaxed) else { return }
+
+                try self.requireFreeSpace()
                 try db.execute(sql: "VACUUM")
                 try db.checkpoint(.truncate)
+                self.hasRebuilt.store(true, ordering: .relaxed)
             }
-            self.hasErased.store(true, ordering: .relaxed)
         }
     }
 
@@ -212,13 +217,13 @@ package final class NodeDatabase: Sendable {
         Glibc.close(descriptor)
     }
 
-    private func requireFreeSpace(plus extraBytes: Int = 0) throws(StoreError) {
+    private func requireFreeSpace() throws(StoreError) {
         var disk = statvfs()
         // SAFETY: `statvfs` reads the path and fills the struct, and keeps no pointer to either.
         guard unsafe statvfs(directory, &disk) == 0 else { throw .file(directory) }
         // Use `Double`, because a file system may report any values and an integer overflow would trap.
         let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
-        guard freeBytes >= Double(minFreeBytes) + Double(extraBytes) else { throw .file(path, code: ENOSPC) }
+        guard freeBytes >= Double(minFreeBytes) else { throw .file(path, code: ENOSPC) }
     }
 
     // MARK: Recovery
