@@ -36,17 +36,25 @@ package struct Requester: Sendable {
     ///
     /// Each proxy appends the address that it saw. So we walk the list from the end, and stop at the first address that
     /// is not a trusted proxy.
+    ///
+    /// If a proxy on another machine saw a loopback address, the caller is on that machine and gets the proxy's
+    /// address. It does not inherit the proxy's trust.
     package var origin: Origin {
         var address = connection.peerAddress
         guard let forwardedFor else { return Origin(address: address, isUntrustedProxy: false) }
         guard !forwardedFor.isEmpty else { return Origin(address: address, isUntrustedProxy: true) }
 
         var hops = ArraySlice(forwardedFor.utf8)
+        var hop = address
         var proxyCount = 0
         while !hops.isEmpty {
             guard proxyCount < Self.maxProxies else { return Origin(address: .unspecified, isUntrustedProxy: true) }
-            guard isTrustedProxy(address) else { return Origin(address: address, isUntrustedProxy: true) }
-            address = Self.address(inHop: Self.removeLastHop(from: &hops))
+            guard isTrustedProxy(hop) else { return Origin(address: address, isUntrustedProxy: true) }
+            hop = Self.address(inHop: Self.removeLastHop(from: &hops))
+            let isOnRemoteProxy = hop.isLoopback && !address.isLoopback
+            if !isOnRemoteProxy {
+                address = hop
+            }
             proxyCount += 1
         }
         return Origin(address: address, isUntrustedProxy: false)

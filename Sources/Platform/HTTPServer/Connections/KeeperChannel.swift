@@ -40,6 +40,13 @@ struct KeeperChannel: HTTPChannelHandler {
                 .recvAllocator,
                 value: FixedSizeRecvByteBufferAllocator(capacity: Self.readSize)
             )
+            // A socket has no address if it was reset before we accepted it, as when a load balancer gives up on a
+            // frozen node. Its request is still readable, but can be neither attributed nor answered.
+            guard channel.remoteAddress != nil else {
+                channel.close(promise: nil)
+                return Value(channel: channel, routed: channel.eventLoop.makeSucceededFuture(nil))
+            }
+
             let connection = Connection(channel)
             try addHandlers(for: connection)
 

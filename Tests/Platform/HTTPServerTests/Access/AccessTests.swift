@@ -115,6 +115,20 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        ("127.0.0.1, 10.0.0.21", "10.0.0.21", 200),
+        ("127.0.0.1, 10.0.0.21", "127.0.0.1", 403),
+        ("10.9.9.9, ::1, 10.0.0.21", "10.9.9.9", 403),
+        ("127.0.0.2", "127.0.0.2", 200),
+    ])
+    func `a caller on a remote proxy's machine has that address`(hops: String, from: String, status: Int) async throws {
+        let apps = TestConfiguration.apps.replacing("[127.0.0.1]", with: "[127.0.0.1, 10.0.0.21]")
+        try await TestServer.with(apps + TestConfiguration.client("near", "apps: [wx1], from: [\(from)]")) { node in
+            let reply = try await node.get("/token", key: "near-key", headers: ["X-Forwarded-For: \(hops)"])
+            #expect(reply.status == status)
+        }
+    }
+
     @Test func `a reload applies to open connections`() async throws {
         try await TestServer.with { node in
             let connection = try await node.connect()

@@ -1,5 +1,6 @@
 import NIOCore
 import NIOEmbedded
+import TestSupport
 import Testing
 
 @testable import HTTPServer
@@ -17,6 +18,19 @@ import Testing
             caller.send(Requests.read)
             #expect(caller.takeReply()?.status == 200)
             caller.expectToClose(after: .seconds(620))
+        }
+    }
+
+    @Test func `a connection that was reset before it was accepted is closed unread`() throws {
+        try EmbeddedConnection.withServer { server in
+            let channel = EmbeddedChannel()
+            try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
+            channel.remoteAddress = nil
+
+            _ = server.http.mainPort.makeChannel { _, _, _ in }.setup(channel: channel, logger: LogRecorder().logger)
+
+            #expect(!channel.isActive)
+            _ = try channel.finish(acceptAlreadyClosed: true)
         }
     }
 
