@@ -50,6 +50,13 @@ package struct WeChatAPI: Sendable {
         return await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
     }
 
+    /// Whether a rejection from `verifySecret` only means that a classic app may not use the stable API.
+    ///
+    /// Such an app may work, but its secret cannot be tested without invalidating its token.
+    package static func isUnverifiable(_ app: App, after rejection: Rejection) -> Bool {
+        app.tokenType == .classic && rejection.failure.weChatError?.kind == .apiForbidden
+    }
+
     /// Tests the secret of an app that has no token, by logging in with a code that cannot be valid.
     ///
     /// A website app cannot fetch a token at all, and logins need no entry on the IP allow-list. WeChat does not

@@ -72,6 +72,11 @@ package enum CheckPhrase {
         zh: "AppSecret 正确，本机可以获取 token"
     )
 
+    package static let secretUnverifiable = Localized(
+        en: "WeChat is reachable, but the secret was not verified because the account cannot use stable_token",
+        zh: "可以连接微信，但该账号没有 stable_token 的权限，AppSecret 未经验证"
+    )
+
     package static let needsNoToken = Localized(en: "needs no token (api: none)", zh: "不需要 token（api: none）")
 
     package static func appsNotChecked(count: Int) -> Localized {

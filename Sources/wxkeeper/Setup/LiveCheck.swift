@@ -139,6 +139,8 @@ struct LiveCheck {
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
         case nil:
             return CheckPhrase.needsNoToken
+        case .rejected(let rejection) where WeChatAPI.isUnverifiable(app, after: rejection):
+            return CheckPhrase.secretUnverifiable
         case .rejected(let rejection):
             throw rejection.failure
         case .notSent(let failure), .unknown(let failure, _):

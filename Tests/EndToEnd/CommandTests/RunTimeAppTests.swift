@@ -98,6 +98,24 @@ import WeChatSimulator
         }
     }
 
+    @Test func `an account without the stable API can be added as a classic app`() async throws {
+        try await Machine.with { machine in
+            try await machine.run("wxkeeper init . --appid \(appid) --api none --listen \(machine.address)").checked()
+            try await machine.serve("WXKEEPER_ADMIN_KEY=\(clientKey) wxkeeper serve --config wxkeeper.yaml")
+            try await machine.run("\(asAdmin) app remove \(appid)").checked()
+            let fault = "fault=error&errcode=48001&endpoint=stable_token&times=100"
+            try await machine.run("curl -fd '' '127.0.0.1:\(machine.wechat.port)/simulator/fault?\(fault)'").checked()
+            let add = "echo \(appSecret) | \(asAdmin) app add \(appid)"
+
+            #expect(try await machine.run("\(add) --force").errors.contains("48001"))
+            #expect(try await machine.run("\(add) --api classic").errors.contains("--force"))
+            try await machine.run("\(add) --api classic --force").checked()
+
+            let report = try await machine.run("wxkeeper check --live --config wxkeeper.yaml").checked()
+            #expect(report.contains("not verified"))
+        }
+    }
+
     @Test func `an app with api none gets a token only while it is switched to another API`() async throws {
         try await Machine.with { machine in
             try await machine.run("wxkeeper init . --appid \(appid) --api none --listen \(machine.address)").checked()

@@ -71,9 +71,9 @@ struct ChangeCoordinator: Sendable {
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
         case .issued, nil:
             return
-        case .rejected(let rejection) where rejection.reaction == .stop:
-            throw .secretRejected(rejection.failure)
         case .rejected(let rejection):
+            let isConclusive = rejection.reaction == .stop && !WeChatAPI.isUnverifiable(app, after: rejection)
+            if isConclusive { throw .secretRejected(rejection.failure) }
             guard request.isForced else { throw .secretUnchecked(rejection.failure) }
         case .notSent(let failure), .unknown(let failure, _):
             guard request.isForced else { throw .secretUnchecked(failure) }
