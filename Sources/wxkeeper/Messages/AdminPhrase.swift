@@ -30,8 +30,8 @@ package enum AdminPhrase {
 
     package static func addedClient(_ id: String) -> Localized {
         Localized(
-            en: "Added client \(id). Save its key now, as it will not be shown again:",
-            zh: "已添加客户端 \(id)。密钥只显示这一次，请立即保存："
+            en: "Added client \(id). Keep its key safe: it cannot be retrieved later.",
+            zh: "已添加客户端 \(id)。密钥无法找回，请妥善保管。"
         )
     }
 
@@ -81,8 +81,8 @@ package enum AdminPhrase {
         let old = oldKeyExpiry.map { Localized(en: "is valid until \($0)", zh: "将在 \($0) 失效") }
         let oldKeyStatus = old ?? Localized(en: "has been revoked", zh: "已失效")
         return Localized(
-            en: "The old key for client \(id) \(oldKeyStatus). Save the new one now, as it will not be shown again:",
-            zh: "客户端 \(id) 的旧密钥\(oldKeyStatus)。新密钥只显示这一次，请立即保存："
+            en: "The old key for client \(id) \(oldKeyStatus). Keep the new one safe: it cannot be retrieved later.",
+            zh: "客户端 \(id) 的旧密钥\(oldKeyStatus)。新密钥无法找回，请妥善保管。"
         )
     }
 
