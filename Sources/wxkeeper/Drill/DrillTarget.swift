@@ -59,10 +59,10 @@ struct DrillTarget {
         self.reads = reads
     }
 
-    /// Reads the status, giving the heartbeats a few seconds to catch up with a recent import or reload.
+    /// Reads the status, giving the heartbeats a few seconds to catch up with a recent change.
     private static func overview(at remote: RemoteOptions) async throws -> ClusterStatus {
         var status = try await statusPage(at: remote, query: ["sort": "state"]).status
-        for _ in 1...maxStatusRetries where status.hasDifferingNodes {
+        for _ in 1...maxStatusRetries where status.mayBeSettling {
             try await Task.sleep(for: .seconds(1))
             status = try await statusPage(at: remote, query: ["sort": "state"]).status
         }

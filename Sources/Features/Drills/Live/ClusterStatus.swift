@@ -49,7 +49,10 @@ package struct ClusterStatus: Decodable, Sendable {
     package var nodeCount: Int { nodes.count }
 
     /// Whether the nodes' last heartbeats reported different apps or clients.
-    package var hasDifferingNodes: Bool { Set(nodes.map(\.configuration)).count > 1 }
+    var hasDifferingNodes: Bool { Set(nodes.map(\.configuration)).count > 1 }
+
+    /// Whether this status may lag behind a recent import, reload or removal of a node.
+    package var mayBeSettling: Bool { hasDifferingNodes || !nodesMissing.isEmpty }
 
     /// The number of pages in the list of apps.
     package var pageCount: Int { listing.pages }
