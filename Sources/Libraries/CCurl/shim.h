@@ -5,6 +5,8 @@
 #include <netinet/in.h>
 #include <pthread.h>
 #include <signal.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
 #include <sys/prctl.h>
 
 // Swift cannot call variadic functions, so curl_easy_setopt gets one wrapper per argument type.
@@ -66,6 +68,12 @@ static inline CURLM *ccurl_multi_init(long max_connections) {
     curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, max_connections);
     curl_multi_setopt(multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, max_connections);
     return multi;
+}
+
+/// Sets the function that libcurl calls to say which events it is waiting for on a socket.
+static inline void ccurl_multi_set_socket_callback(CURLM *multi, curl_socket_callback callback, void *context) {
+    curl_multi_setopt(multi, CURLMOPT_SOCKETFUNCTION, callback);
+    curl_multi_setopt(multi, CURLMOPT_SOCKETDATA, context);
 }
 
 /// Returns libcurl's built-in CA bundle path, or NULL if it has none.

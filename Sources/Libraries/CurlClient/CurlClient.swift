@@ -25,6 +25,8 @@ package actor CurlClient {
     ///
     /// Its callbacks do not retain them, so this table does.
     private var inFlight: [EasyHandle.ID: Transfer] = [:]
+    /// No transfer times out before this.
+    private var nextTimeoutCheck: ContinuousClock.Instant?
     private var knownHosts: [String: KnownHost] = [:]
 
     /// Creates a client that allows up to `limit` concurrent requests and rejects the rest.
@@ -40,7 +42,7 @@ package actor CurlClient {
         self.usesKeepAlive = usesKeepAlive
         self.thread = CurlThread(maxConnections: limit)
         thread.start { [weak self] in
-            self?.assumeIsolated { $0.performRound() }
+            self?.assumeIsolated { $0.finishRound() }
         }
     }
 
@@ -186,24 +188,35 @@ package actor CurlClient {
         }
     }
 
-    /// Lets libcurl do its I/O, and resumes the tasks that can continue.
+    /// Ends the transfers that are done or have timed out, and resumes the tasks that can continue.
     ///
     /// - Returns: When the next timeout is due. We track timeouts ourselves, because libcurl's are coarse and
     ///   can get lost.
-    private func performRound() -> ContinuousClock.Instant? {
-        thread.perform()
-
+    private func finishRound() -> ContinuousClock.Instant? {
         let now = ContinuousClock.now
-        for transfer in inFlight.values {
-            transfer.loopPassEnded(at: now)
+        var changed = thread.takeChanged()
+        if let nextTimeoutCheck, nextTimeoutCheck <= now {
+            changed.formUnion(inFlight.keys)
+            self.nextTimeoutCheck = nil
+        }
+
+        for id in changed {
+            guard let transfer = inFlight[id] else { continue }
+            transfer.roundEnded(at: now)
+            if transfer.hasEnded {
+                inFlight[id] = nil
+            } else {
+                checkTimeouts(by: transfer.nextCheck)
+            }
         }
         while let completion = thread.nextCompletion() {
-            inFlight[completion.id]?.finish(completion.code)
+            inFlight.removeValue(forKey: completion.id)?.finish(completion.code)
         }
+        return nextTimeoutCheck
+    }
 
-        for transfer in inFlight.values.filter({ $0.hasEnded }) {
-            inFlight[transfer.id] = nil
-        }
-        return inFlight.values.lazy.map { $0.nextCheck }.min()
+    private func checkTimeouts(by deadline: ContinuousClock.Instant) {
+        if let nextTimeoutCheck, nextTimeoutCheck <= deadline { return }
+        nextTimeoutCheck = deadline
     }
 }

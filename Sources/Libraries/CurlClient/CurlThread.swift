@@ -5,8 +5,10 @@ import Synchronization
 
 /// A thread that owns a libcurl multi handle and serves as a `CurlClient`'s executor.
 ///
-/// The thread alternates between the actor's jobs and libcurl, and sleeps in libcurl's `poll`. A job therefore never
+/// The thread alternates between the actor's jobs and libcurl, and sleeps in `epoll_wait`. A job therefore never
 /// runs inside one of libcurl's callbacks, and can safely add, pause and remove handles.
+///
+/// It uses libcurl's event interface, so a round's work depends on the sockets that are ready, not on those that wait.
 @safe final class CurlThread: SerialExecutor {
     /// The result of a finished transfer.
     struct Completion {
@@ -24,35 +26,50 @@ import Synchronization
     }
 
     private static let maxSleep = Duration.seconds(60)
-    /// The value of `POLLRDHUP`, which Swift does not import.
-    private static let peerClosedEvent: Int16 = 0x2000
+    private static let maxSocketsPerRound = 64
 
-    // SAFETY: The multi handle lives as long as this object. Only this thread uses it, apart from `curl_multi_wakeup`,
-    // which libcurl allows on any thread, and `deinit`, which runs after the thread has ended.
+    // SAFETY: The multi handle lives as long as this object. Only this thread uses it, apart from `deinit`, which runs
+    // after the thread has ended.
     nonisolated(unsafe) private let multi: OpaquePointer
     private let state = Mutex(State())
     private let threadID = Atomic<pthread_t>(0)
-    /// Every descriptor that libcurl has used as a socket.
-    ///
-    /// Some of them may have been closed or reused since.
-    private let sockets = Mutex<Set<CInt>>([])
+    /// An eventfd that other threads use to end the sleep.
+    private let wakeUp = eventfd(0, CInt(EFD_CLOEXEC | EFD_NONBLOCK))
+    /// `wakeUp`, and the sockets that libcurl is waiting for.
+    private let awaited = Epoll(capacity: maxSocketsPerRound)
+    /// All of libcurl's sockets, watched only for being closed by the server.
+    private let connections: Epoll
+    private let changedTransfers = Mutex<Set<EasyHandle.ID>>([])
 
     /// - Parameter maxConnections: The maximum number of connections, including idle ones.
     init(maxConnections: Int) {
         unsafe multi = ccurl_multi_init(maxConnections)
+        // libcurl may try IPv6 and IPv4 at once.
+        connections = Epoll(capacity: maxConnections * 2)
+        precondition(wakeUp >= 0, "cannot create an eventfd; check the limit on open files")
+        awaited.watch(wakeUp, for: .readable)
+
+        // SAFETY: The pointer to this object is not retained, but `deinit` removes the callback.
+        let onSocket: curl_socket_callback = { _, socket, interest, context, _ in
+            unsafe Unmanaged<CurlThread>.fromOpaque(context!).takeUnretainedValue().watch(socket, for: interest)
+            return 0
+        }
+        unsafe ccurl_multi_set_socket_callback(multi, onSocket, Unmanaged.passUnretained(self).toOpaque())
     }
 
     deinit {
+        unsafe ccurl_multi_set_socket_callback(multi, nil, nil)
         unsafe curl_multi_cleanup(multi)
+        close(wakeUp)
     }
 
     // MARK: The loop
 
     /// Starts the thread.
     ///
-    /// `performRound` drives libcurl, and may return a time by which it must be called again.
-    func start(performRound: @escaping @Sendable () -> ContinuousClock.Instant?) {
-        let isStarted = startThread { self.run(performRound) }
+    /// `finishRound` is called after libcurl has done its I/O, and may return a time by which it must be called again.
+    func start(finishRound: @escaping @Sendable () -> ContinuousClock.Instant?) {
+        let isStarted = startThread { self.run(finishRound) }
         guard isStarted else { fatalError("cannot start a thread; check the limit on processes") }
     }
 
@@ -61,18 +78,16 @@ import Synchronization
         wake()
     }
 
-    private func run(_ performRound: () -> ContinuousClock.Instant?) {
+    private func run(_ finishRound: () -> ContinuousClock.Instant?) {
         ccurl_prepare_thread()
         threadID.store(pthread_self(), ordering: .relaxed)
 
+        var nextRound: ContinuousClock.Instant?
         while !state.withLock({ $0.isStopped }) {
+            let readySockets = sleep(until: nextRound)
             runJobs()
-            let nextRound = performRound()
-            // Run the tasks that this pass has resumed. If one of them adds or unpauses a transfer, libcurl ends the
-            // sleep early by itself, and the next pass computes a new deadline. Otherwise they can only end a
-            // transfer, which never makes a deadline earlier.
-            runJobs()
-            sleep(until: nextRound)
+            performIO(on: readySockets)
+            nextRound = finishRound()
         }
     }
 
@@ -89,26 +104,58 @@ import Synchronization
     }
 
     /// Sleeps until a job arrives, libcurl has something to do, or the deadline passes.
-    private func sleep(until deadline: ContinuousClock.Instant?) {
+    ///
+    /// - Returns: The sockets that are ready.
+    private func sleep(until deadline: ContinuousClock.Instant?) -> [CInt] {
         let maySleep = state.withLock { state in
             state.isSleeping = state.jobs.isEmpty
             return state.isSleeping
         }
-        guard maySleep else { return }
-
-        let timeLeft = deadline.map { ($0 - .now).atLeastZero } ?? Self.maxSleep
-        let timeout = min(timeLeft, Self.maxSleep)
-        let roundedUpMilliseconds = CInt(clamping: timeout.milliseconds + 1)
-        if unsafe curl_multi_poll(multi, nil, 0, roundedUpMilliseconds, nil) != CURLM_OK {
-            // Do not spin while `poll` fails.
-            usleep(1000)
-        }
+        var ready = awaited.wait(milliseconds: maySleep ? millisecondsToSleep(until: deadline) : 0)
         state.withLock { $0.isSleeping = false }
+
+        if let index = ready.firstIndex(of: wakeUp) {
+            ready.remove(at: index)
+            var wakeUpCount: eventfd_t = 0
+            unsafe eventfd_read(wakeUp, &wakeUpCount)
+        }
+        return ready
+    }
+
+    private func millisecondsToSleep(until deadline: ContinuousClock.Instant?) -> CInt {
+        let timeLeft = deadline.map { ($0 - .now).atLeastZero } ?? Self.maxSleep
+        let roundedUp = CInt(min(timeLeft, Self.maxSleep).milliseconds + 1)
+
+        var untilCurlTimer = -1
+        unsafe curl_multi_timeout(multi, &untilCurlTimer)
+        guard untilCurlTimer >= 0 else { return roundedUp }
+        return min(roundedUp, CInt(clamping: untilCurlTimer))
     }
 
     /// Ends the current sleep, or the next one if the thread is not asleep yet.
     private func wake() {
-        unsafe curl_multi_wakeup(multi)
+        eventfd_write(wakeUp, 1)
+    }
+
+    /// Lets libcurl serve these sockets and its timers, without blocking.
+    ///
+    /// libcurl invokes the transfer callbacks during this call. It checks each socket's state itself, so it is harmless
+    /// if one has been closed or reused since it was reported.
+    private func performIO(on sockets: [CInt]) {
+        var runningCount: CInt = 0
+        for socket in sockets {
+            unsafe curl_multi_socket_action(multi, socket, 0, &runningCount)
+        }
+        unsafe curl_multi_socket_action(multi, CURL_SOCKET_TIMEOUT, 0, &runningCount)
+    }
+
+    private func watch(_ socket: CInt, for interest: CInt) {
+        switch interest {
+        case CURL_POLL_IN: awaited.watch(socket, for: .readable)
+        case CURL_POLL_OUT: awaited.watch(socket, for: .writable)
+        case CURL_POLL_INOUT: awaited.watch(socket, for: [.readable, .writable])
+        default: awaited.remove(socket)
+        }
     }
 
     // MARK: SerialExecutor
@@ -153,12 +200,14 @@ import Synchronization
         unsafe curl_multi_remove_handle(multi, handle.pointer)
     }
 
-    /// Performs any pending I/O without blocking.
-    ///
-    /// libcurl invokes the transfer callbacks during this call.
-    func perform() {
-        var runningCount: CInt = 0
-        unsafe curl_multi_perform(multi, &runningCount)
+    /// Notes that a transfer has to be looked at when this round ends.
+    func markChanged(_ id: EasyHandle.ID) {
+        changedTransfers.withLock { _ = $0.insert(id) }
+    }
+
+    /// Returns the transfers that were marked since the last call.
+    func takeChanged() -> Set<EasyHandle.ID> {
+        changedTransfers.withLock { exchange(&$0, with: []) }
     }
 
     func nextCompletion() -> Completion? {
@@ -171,22 +220,13 @@ import Synchronization
     // MARK: Keep-alive connections
 
     func track(socket: CInt) {
-        sockets.withLock { _ = $0.insert(socket) }
+        connections.watch(socket, for: .peerClosed)
     }
 
     /// Whether the server has closed a connection.
     ///
     /// Because libcurl tells us only the connection's port, we have to search for its socket.
     func hasPeerClosed(localPort: CInt) -> Bool {
-        var entries = sockets.withLock { sockets in
-            sockets.map { pollfd(fd: $0, events: Self.peerClosedEvent, revents: 0) }
-        }
-        // SAFETY: The count matches the array, and polling a closed or reused descriptor is harmless.
-        unsafe poll(&entries, nfds_t(entries.count), 0)
-
-        return entries.contains { entry in
-            let isClosed = entry.revents & Self.peerClosedEvent != 0
-            return isClosed && ccurl_local_port(entry.fd) == localPort
-        }
+        connections.wait(milliseconds: 0).contains { ccurl_local_port($0) == localPort }
     }
 }

@@ -3,7 +3,7 @@ import CCurl
 
 /// The state of a single libcurl request, including its buffers and outcome.
 ///
-/// The transfer is updated by libcurl's callbacks. After each pass of the libcurl event loop, the client resumes the
+/// The transfer is updated by libcurl's callbacks. After each round in which it has changed, the client resumes the
 /// task that is waiting for it.
 ///
 /// SAFETY: A `CurlStream` carries the reference between threads, but only hands it back to its client. The transfer is
@@ -81,7 +81,7 @@ final class Transfer: @unchecked Sendable {
 
     var id: EasyHandle.ID { handle.id }
 
-    /// The deadline for the next call to `loopPassEnded`, even if libcurl is idle.
+    /// The deadline for the next call to `roundEnded`, even if libcurl is idle.
     var nextCheck: ContinuousClock.Instant {
         guard let idleDeadline else { return hardDeadline }
         return min(idleDeadline, hardDeadline)
@@ -120,6 +120,7 @@ final class Transfer: @unchecked Sendable {
         try handle.configure(for: request, timeout: timeout, addresses: addresses, keepsConnection: keepsConnection)
         try setCallbacks()
         try thread.add(handle)
+        thread.markChanged(id)
     }
 
     func hasReached(_ milestone: Milestone) -> Bool {
@@ -167,7 +168,7 @@ final class Transfer: @unchecked Sendable {
     private func unpause() {
         guard isPaused, !hasEnded else { return }
         isPaused = false
-        lastProgress = .now
+        noteProgress()
 
         let code = handle.unpause()
         if code != CURLE_OK {
@@ -177,10 +178,15 @@ final class Transfer: @unchecked Sendable {
 
     // MARK: Progress and completion
 
+    private func noteProgress() {
+        lastProgress = .now
+        thread.markChanged(id)
+    }
+
     /// Ends the transfer if it is done, and resumes the waiting task.
     ///
     /// Neither is safe to do inside a libcurl callback.
-    func loopPassEnded(at now: ContinuousClock.Instant) {
+    func roundEnded(at now: ContinuousClock.Instant) {
         // A body that fits into one write has been sent once libcurl has consumed it and returned. The end of a longer
         // body may still be in libcurl's buffer, so `mayHaveBeenSentLate` is only reliable for short requests.
         if wasSent, unsent.isEmpty, now < deadline {
@@ -320,7 +326,7 @@ extension Transfer {
             error = CurlError.staleConnection
         } else {
             wasSent = true
-            lastProgress = .now
+            noteProgress()
         }
         return error == nil
     }
@@ -338,7 +344,7 @@ extension Transfer {
             isPaused = true
             return Int(CURL_READFUNC_PAUSE)
         }
-        lastProgress = .now
+        noteProgress()
 
         let part = unsent.prefix(buffer.count)
         // SAFETY: The part is no longer than the buffer.
@@ -350,7 +356,7 @@ extension Transfer {
     }
 
     private func receiveHeader(_ line: UnsafeRawBufferPointer) -> Int {
-        lastProgress = .now
+        noteProgress()
         do {
             // SAFETY: The reader copies what it keeps.
             try unsafe head.add(line, of: handle)
@@ -362,7 +368,7 @@ extension Transfer {
     }
 
     private func receiveBody(_ bytes: UnsafeRawBufferPointer) -> Int {
-        lastProgress = .now
+        noteProgress()
         adoptHead()
         guard hasHead else {
             // libcurl passes on whatever follows a `101 Switching Protocols`.
