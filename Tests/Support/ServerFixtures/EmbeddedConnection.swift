@@ -48,7 +48,7 @@ final class EmbeddedConnection {
         channel.connect(to: try SocketAddress(ipAddress: "127.0.0.1", port: 1), promise: nil)
         connection = Connection(channel)
         try channel.pipeline.syncOperations.addHandler(socket)
-        try server.http.mainPort.makeChannel { _, _, _ in }.addHandlers(for: connection)
+        try server.http.mainPort.makeChannel().addHandlers(for: connection)
         try channel.pipeline.syncOperations.addHandler(router)
     }
 

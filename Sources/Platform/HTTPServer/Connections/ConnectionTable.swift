@@ -50,6 +50,12 @@ final class ConnectionTable: Sendable {
         return evicted.count
     }
 
+    func closeAll() {
+        for connection in connections.withLock({ $0.values }) {
+            connection.channel.close(promise: nil)
+        }
+    }
+
     /// Frees a sixteenth of the table at once, so that a flood of new connections rarely triggers a sort.
     private func makeRoom(in connections: inout [ObjectIdentifier: Connection]) -> [Connection] {
         let goal = limit * 15 / 16

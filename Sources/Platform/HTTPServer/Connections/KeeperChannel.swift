@@ -4,7 +4,7 @@ import NIOCore
 import NIOHTTP1
 import NIOSSL
 
-/// The channel pipeline that Hummingbird's server uses for each incoming connection.
+/// The channel pipeline of each incoming connection.
 ///
 ///     ProtocolCheck → NIOSSL → RecordSplitter → InputFilter → NIOHTTP1
 ///         → ExchangeHandler → ReadHandler → RouterHandover → router
@@ -14,11 +14,7 @@ import NIOSSL
 /// The handlers call `wrapInboundOut` and similar methods on `self`. If you call them on `Self`, as NIO's examples do,
 /// they are not specialized, and every part of every request goes through several dynamic casts.
 struct KeeperChannel: HTTPChannelHandler {
-    struct Value: ServerChildChannelValue {
-        let channel: any Channel
-        /// Resolves to nil if the connection closes without ever needing the router.
-        let routed: EventLoopFuture<RouterHandover.RoutedChannel?>
-    }
+    typealias Value = RouterHandover.RoutedChannel
 
     /// The size of one socket read.
     ///
@@ -33,8 +29,14 @@ struct KeeperChannel: HTTPChannelHandler {
     let tls: ServerTLS?
     let log: RequestLog
 
+    /// Builds the pipeline.
+    ///
+    /// The result succeeds when the first request needs the router, and fails if the connection closes before that.
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
-        channel.eventLoop.makeCompletedFuture {
+        let routed = channel.eventLoop.makePromise(of: Value.self)
+        let connection = Connection(channel)
+        do {
+            try channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: true)
             try channel.syncOptions?.setOption(.maxMessagesPerRead, value: 1)
             try channel.syncOptions?.setOption(
                 .recvAllocator,
@@ -42,34 +44,25 @@ struct KeeperChannel: HTTPChannelHandler {
             )
             // A socket has no address if it was reset before we accepted it, as when a load balancer gives up on a
             // frozen node. Its request is still readable, but can be neither attributed nor answered.
-            guard channel.remoteAddress != nil else {
-                channel.close(promise: nil)
-                return Value(channel: channel, routed: channel.eventLoop.makeSucceededFuture(nil))
-            }
-
-            let connection = Connection(channel)
+            guard channel.remoteAddress != nil else { throw ChannelError.eof }
             try addHandlers(for: connection)
-
-            let routed = channel.eventLoop.makePromise(of: RouterHandover.RoutedChannel?.self)
             try channel.pipeline.syncOperations.addHandler(RouterHandover(fulfilling: routed))
-
-            let closedCount = connections.add(connection)
-            if closedCount > 0 {
-                log.warn(.connectionsClosed(count: closedCount))
-            }
-            return Value(channel: channel, routed: routed.futureResult)
+        } catch {
+            routed.fail(error)
+            channel.close(promise: nil)
+            return routed.futureResult
         }
+
+        let closedCount = connections.add(connection)
+        if closedCount > 0 {
+            log.warn(.connectionsClosed(count: closedCount))
+        }
+        return routed.futureResult
     }
 
     @concurrent
     func handle(value: Value, logger: Logger) async {
-        let routed = await withTaskCancellationHandler {
-            try? await value.routed.get()
-        } onCancel: {
-            value.channel.close(promise: nil)
-        }
-        guard let routed else { return }
-        await handleHTTP(asyncChannel: routed, logger: logger)
+        await handleHTTP(asyncChannel: value, logger: logger)
     }
 
     /// Adds all handlers that come before the router.

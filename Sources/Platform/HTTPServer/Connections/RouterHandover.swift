@@ -12,10 +12,10 @@ final class RouterHandover: ChannelInboundHandler {
     typealias RoutedChannel = NIOAsyncChannel<HTTPRequestPart, HTTPResponsePart>
 
     /// Nil once it has been fulfilled.
-    private var promise: EventLoopPromise<RoutedChannel?>?
+    private var promise: EventLoopPromise<RoutedChannel>?
 
-    /// Creates a handler that fulfills `promise` with the router's channel, or with nil if no request ever needs it.
-    init(fulfilling promise: EventLoopPromise<RoutedChannel?>) {
+    /// Creates a handler that fulfills `promise` with the router's channel, or fails it if no request ever needs it.
+    init(fulfilling promise: EventLoopPromise<RoutedChannel>) {
         self.promise = promise
     }
 
@@ -28,7 +28,7 @@ final class RouterHandover: ChannelInboundHandler {
     }
 
     func handlerRemoved(context: ChannelHandlerContext) {
-        promise?.succeed(nil)
+        promise?.fail(ChannelError.eof)
     }
 
     private static func addRouter(to channel: any Channel) throws -> RoutedChannel {

@@ -1,11 +1,16 @@
 import Basics
 import Glibc
-import Hummingbird
 import HummingbirdCore
 import Logging
 import NIOCore
+import NIOExtras
+import NIOPosix
+import ServiceLifecycle
 
 /// One address that the server listens on, and the connections that it accepts there.
+///
+/// Hummingbird's server would start a task for every connection. We start one only when a connection needs the router,
+/// which a connection that only reads a token never does.
 struct ServerPort: Sendable {
     /// How much unsent data the kernel buffers for a caller that is not reading.
     ///
@@ -29,36 +34,69 @@ struct ServerPort: Sendable {
     /// - Parameter onListening: Called with the port number once the address is bound.
     /// - Throws: NIO's `IOError` if the address cannot be bound.
     func run(on eventLoops: any EventLoopGroup, onListening: @escaping @Sendable (Int) async -> Void) async throws {
-        var quietLogger = logger
-        quietLogger.logLevel = .error
-        let limits = settings.limits
-        // The `ConnectionTable` enforces the limit by evicting other connections when a new one arrives. Closing them
-        // takes a moment, so the listener pauses if it gets too far ahead.
-        let acceptLimit = MaximumAvailableConnections(limits.count + Self.connectionSlack, logger: logger)
-        let application = Application(
-            responder: root,
-            server: HTTPServerBuilder(makeChannel),
-            configuration: ApplicationConfiguration(
-                address: .hostname(address.host, port: address.port),
-                backlog: 4096,
-                availableConnectionsDelegate: acceptLimit
-            ),
-            onServerRunning: { listener in
-                // Accepted connections inherit this option. The one after it applies only to the listener.
-                let option = ChannelOptions.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT))
-                try? await listener.setOption(option, value: Self.maxUnsentBytes).get()
-                try? await listener.setOption(.maxMessagesPerRead, value: UInt(limits.acceptsPerTick)).get()
-                await onListening(listener.localAddress?.port ?? 0)
-            },
-            eventLoopGroupProvider: .shared(eventLoops),
-            logger: quietLogger
-        )
-        try await application.run()
+        let routed = AsyncStream.makeStream(of: KeeperChannel.Value.self)
+        let pipeline = makeChannel()
+        let quiescing = ServerQuiescingHelper(group: eventLoops)
+        let listener = try await listen(on: eventLoops, quiescing: quiescing) { channel in
+            pipeline.setup(channel: channel, logger: logger).whenSuccess { routed.continuation.yield($0) }
+        }
+        await onListening(listener.localAddress?.port ?? 0)
+
+        await withTaskCancellationOrGracefulShutdownHandler {
+            await withDiscardingTaskGroup { group in
+                for await channel in routed.stream {
+                    group.addTask { await pipeline.handle(value: channel, logger: logger) }
+                }
+                // Connections are still open only if this task was canceled.
+                root.connections.closeAll()
+            }
+        } onCancelOrGracefulShutdown: {
+            // This closes the listener. The loop above ends when the last connection has closed.
+            let drained = listener.eventLoop.makePromise(of: Void.self)
+            drained.futureResult.whenComplete { _ in routed.continuation.finish() }
+            quiescing.initiateShutdown(promise: drained)
+        }
+        try await listener.closeFuture.get()
     }
 
-    func makeChannel(responder: @escaping HTTPChannelHandler.Responder) -> KeeperChannel {
+    private func listen(
+        on eventLoops: any EventLoopGroup,
+        quiescing: ServerQuiescingHelper,
+        onAccept: @escaping @Sendable (any Channel) -> Void
+    ) async throws -> any Channel {
+        // The `ConnectionTable` enforces the limit by evicting other connections when a new one arrives. Closing them
+        // takes a moment, so the listener pauses if it gets too far ahead.
+        let acceptLimit = MaximumAvailableConnections(settings.limits.count + Self.connectionSlack, logger: logger)
+
+        return try await ServerBootstrap(group: eventLoops)
+            .serverChannelOption(.backlog, value: 4096)
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .serverChannelOption(.maxMessagesPerRead, value: UInt(settings.limits.acceptsPerTick))
+            .serverChannelInitializer { listener in
+                listener.eventLoop.makeCompletedFuture {
+                    // Accepted connections inherit this option. It is only an optimization, which a sandbox may lack.
+                    let unsentLimit = ChannelOptions.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT))
+                    try? listener.syncOptions?.setOption(unsentLimit, value: Self.maxUnsentBytes)
+                    try listener.pipeline.syncOperations.addHandlers(
+                        AvailableConnectionsChannelHandler(delegate: acceptLimit),
+                        quiescing.makeServerChannelHandler(channel: listener)
+                    )
+                }
+            }
+            .childChannelInitializer { channel in
+                onAccept(channel)
+                return channel.eventLoop.makeSucceededVoidFuture()
+            }
+            .bind(host: address.host, port: address.port)
+            .get()
+    }
+
+    func makeChannel() -> KeeperChannel {
         KeeperChannel(
-            responder: responder,
+            responder: { (request, writer: consuming ResponseWriter, channel) in
+                let response = try await root.respond(to: request, on: channel, logger: logger)
+                try await writer.write(response: response.head, body: response.body)
+            },
             reads: reads,
             connections: root.connections,
             settings: settings,

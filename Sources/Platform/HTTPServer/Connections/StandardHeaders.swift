@@ -20,10 +20,7 @@ final class StandardHeaders: Sendable {
 
     func add(to headers: inout HTTPHeaders) {
         headers.reserveCapacity(headers.count + 5)
-        // Hummingbird has already set `Date` on responses from the router.
-        if !headers.contains(name: "Date") {
-            headers.add(name: "Date", value: date)
-        }
+        headers.add(name: "Date", value: date)
         headers.add(name: "X-Wxkeeper-Node", value: node.rawValue)
         if !headers.contains(name: "Cache-Control") {
             headers.add(name: "Cache-Control", value: "no-store")

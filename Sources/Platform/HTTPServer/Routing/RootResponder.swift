@@ -7,18 +7,7 @@ import Logging
 import NIOCore
 
 /// Gives each request its context, hands it to the router, and converts errors into responses.
-struct RootResponder: HTTPResponder {
-    /// The minimal request context that Hummingbird creates.
-    struct Context: InitializableFromSource {
-        let channel: any Channel
-        let logger: Logger
-
-        init(source: ApplicationRequestContextSource) {
-            channel = source.channel
-            logger = source.logger
-        }
-    }
-
+struct RootResponder: Sendable {
     // The thresholds for a large head, which even an SDK behind two proxies stays well below.
     private static let typicalHeadBytes = 2048
     private static let typicalHeaderCount = 32
@@ -34,9 +23,7 @@ struct RootResponder: HTTPResponder {
     let observer: any RequestObserver
     let outcomes: OutcomeLedger
 
-    @concurrent
-    func respond(to request: Request, context: Context) async throws -> Response {
-        let channel = context.channel
+    func respond(to request: Request, on channel: any Channel, logger: Logger) async throws -> Response {
         guard let connection = connections.connection(of: channel) else { throw ChannelError.ioOnClosedChannel }
         if Self.hasLargeHead(request) {
             let closedCount = largeHeads.add(connection)
@@ -47,7 +34,7 @@ struct RootResponder: HTTPResponder {
         let requester = Requester(on: connection, forwardedFor: request.headers[.xForwardedFor], directory: directory)
         defer { observer.recordKeyUse(of: requester) }
         let query = RequestParameters(query: ArraySlice((request.uri.query ?? "").utf8))
-        let source = RouteContext.Source(requester: requester, query: query, logger: context.logger)
+        let source = RouteContext.Source(requester: requester, query: query, logger: logger)
         var request = request
         request.body = requester.confirmingAccess(whileReading: request.body)
 
