@@ -74,6 +74,18 @@ package actor CurlClient {
         return try await stream.readAll(limit: request.responseLimit)
     }
 
+    /// Combines `open` with the first `read`, which saves a hop to libcurl's thread and one back.
+    ///
+    /// The request must not have a `remainder`.
+    package func open(
+        _ request: CurlRequest,
+        before deadline: ContinuousClock.Instant,
+        readingAtLeast count: Int
+    ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
+        let stream = try await open(request, before: deadline)
+        return (try await stream.read(atLeast: count), stream)
+    }
+
     /// Starts a request, and returns a stream once sending has begun.
     ///
     /// If this throws, nothing was sent. The deadline applies to the whole exchange, including later writes to and

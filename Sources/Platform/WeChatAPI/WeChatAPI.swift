@@ -113,13 +113,12 @@ package struct WeChatAPI: Sendable {
         before deadline: ContinuousClock.Instant,
         _ makeRequest: (HTTPURL) -> CurlRequest
     ) async throws(CurlError) -> CurlResponse {
-        let result = try await route.call(
-            to: WeChatRoute.Destination(of: app),
-            with: client,
-            before: deadline,
-            make: makeRequest,
-            finish: { stream throws(CurlError) in try await stream.readAll(limit: Self.maxResponseBytes) }
-        )
+        let destination = WeChatRoute.Destination(of: app)
+        let result = try await route.call(to: destination, before: deadline, make: makeRequest) {
+            request throws(CurlError) in
+            let stream = try await client.open(request, before: deadline)
+            return (try await stream.readAll(limit: Self.maxResponseBytes), stream)
+        }
         return result.response
     }
 

@@ -57,7 +57,7 @@ package final class WeChatRoute: Sendable {
         self.node = node
     }
 
-    /// Sends one request, which `make` builds from a base URL, and reads the response with `finish`.
+    /// Sends one request, which `make` builds from a base URL and `send` transmits.
     ///
     /// The request reaches WeChat at most once, because the next domain is tried only if no byte has been sent. If a
     /// domain does not respond or returns an error page, later calls start with the next one. Set `isRelayed` when
@@ -65,11 +65,10 @@ package final class WeChatRoute: Sendable {
     /// the domain.
     package func call(
         to destination: Destination,
-        with client: CurlClient,
         before deadline: ContinuousClock.Instant,
         isRelayed: Bool = false,
         make: (HTTPURL) -> CurlRequest,
-        finish: (CurlStream) async throws(CurlError) -> CurlResponse
+        send: (CurlRequest) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream)
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
         var untried = try servers(of: destination)
         while true {
@@ -78,8 +77,7 @@ package final class WeChatRoute: Sendable {
             prepare(&request, for: server, of: destination, before: deadline)
 
             do {
-                let stream = try await client.open(request, before: deadline)
-                let response = try await finish(stream)
+                let (response, stream) = try await send(request)
                 let isErrorPage = isRelayed ? response.status >= 500 : response.status != 200
                 if isErrorPage {
                     avoid(server)

@@ -91,19 +91,23 @@ final class Upstream: Sendable {
         token: Token?
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
         let deadline = ContinuousClock.now + timeout + Self.maxTransferTime
-        return try await route.call(to: call.destination, with: curl, before: deadline, isRelayed: true) { server in
+        return try await route.call(to: call.destination, before: deadline, isRelayed: true) { server in
             var request = call.request(to: server, token: token, body: body)
             request.remainder = upload.remainder
             request.idleTimeout = timeout
             request.endsAtEarlyJSON = true
             return request
-        } finish: { stream throws(CurlError) in
+        } send: { request throws(CurlError) in
+            if request.remainder == .nothing {
+                return try await curl.open(request, before: deadline, readingAtLeast: Self.peekBytes)
+            }
+            let stream = try await curl.open(request, before: deadline)
             while upload.remainder != .nothing {
                 guard let chunk = await upload.next() else { throw Self.incompleteBody(wasSent: true) }
                 let wantsMore = await stream.write(chunk, isLast: upload.remainder == .nothing)
                 guard wantsMore else { break }
             }
-            return try await stream.read(atLeast: Self.peekBytes)
+            return (try await stream.read(atLeast: Self.peekBytes), stream)
         }
     }
 
