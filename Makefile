@@ -22,7 +22,7 @@ fuzz: ## Fuzz each parser of outside input for a minute
 	deploy/scripts/fuzz.sh
 
 bench: ## Check the targets for CPU per request, latency and memory; needs a quiet machine
-	deploy/scripts/install.sh wrk nginx
+	deploy/scripts/install.sh wrk nginx libnginx-mod-http-echo
 	status=0; \
 	deploy/benchmark.sh || status=1; \
 	deploy/test.sh --release benchmarks || status=1; \

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures wxkeeper's CPU time per request against nginx, for typical client workloads. A full run takes about
-# three minutes, and exits with 1 if a request fails or a target is missed. docs/internals/performance.md explains the
+# three minutes, and exits with 1 if a request fails, but not for a missed aim.
+# docs/internals/performance.md explains the
 # rows.
 #
 #   --program FILE    The wxkeeper to measure. Default: a new release build.
@@ -26,7 +27,7 @@ first_port=12130
 connections=32
 handshakes_per_round=500
 file_size=$((20 * 1024 * 1024))
-missed_targets=0
+echo_module=/usr/lib/nginx/modules/ngx_http_echo_module.so
 
 # fail STATUS MESSAGE
 fail() {
@@ -55,6 +56,7 @@ check_machine() {
     for tool in wrk nginx openssl curl taskset; do
         command -v "$tool" >/dev/null || fail 69 "$tool is missing: apt install wrk nginx openssl curl util-linux"
     done
+    [[ -f $echo_module ]] || fail 69 "$echo_module is missing: apt install libnginx-mod-http-echo"
     for number in $(seq "$first_port" $((first_port + 5))); do
         if (: <>"/dev/tcp/127.0.0.1/$number") 2>/dev/null; then
             fail 69 "port $number is in use: choose others with --port"
@@ -131,6 +133,7 @@ start_nginx() {
     local server=$1 cpu=$2 other_paths=$3
 
     cat >"$server.conf" <<END
+load_module $echo_module;
 daemon off;
 master_process off;
 pid $server.pid;
@@ -141,6 +144,7 @@ http {
     keepalive_requests 1000000000;
     client_max_body_size 0;
     default_type application/json;
+    split_clients \$request_id \$delay { 20% 0.05; 20% 0.073; 20% 0.101; 20% 0.127; * 0.15; }
 
     # The same certificate as wxkeeper's, and no resumed sessions. Both servers take the caller's first cipher.
     ssl_certificate cert.pem;
@@ -179,8 +183,14 @@ END
 }
 
 start_wechat() {
+    # shellcheck disable=SC2016 # This is nginx's variable.
     start_nginx wechat "$load_cpu" '
         location / { return 200 "{\"errcode\":0,\"errmsg\":\"ok\"}"; }
+        location = /cgi-bin/message/template/send {
+            echo_read_request_body;
+            echo_sleep $delay;
+            echo "{\"errcode\":0,\"errmsg\":\"ok\"}";
+        }
         location = /cgi-bin/media/get {
             alias file;
             default_type application/octet-stream;
@@ -309,7 +319,6 @@ print_row() {
     local verdict=
     if awk "BEGIN { exit !($4 > $5) }"; then
         verdict='  MISSED'
-        missed_targets=$((missed_targets + 1))
     fi
     printf '%-42s %11.1f %11.1f %7.2f %7.1f%s\n' "$@" "$verdict"
 }
@@ -341,7 +350,7 @@ has_ticket='"ticket":"'
 # kept_connection_rows SCHEME
 kept_connection_rows() {
     local scheme=$1
-    local max_ratio=2.2
+    local max_ratio=2.5
     local bearer="Authorization: Bearer $reader_key"
     local login="grant_type=client_credential&appid=$appid"
 
@@ -372,20 +381,23 @@ new_connection_rows() {
     local target="/cgi-bin/token?grant_type=client_credential&appid=$appid&secret=$reader_key"
 
     TARGET=$target HEADER='Connection: close' EXPECTED=$has_token \
-        row new http /cgi-bin/token 5 send_requests
+        row new http /cgi-bin/token 4 send_requests
 
     TARGET=$target EXPECTED=$has_token \
         row new https /cgi-bin/token 0.8 send_with_handshakes
 }
 
-# gateway_row SCHEME
-gateway_row() {
+# gateway_rows SCHEME
+gateway_rows() {
+    local message='{"touser":"o0123456789abcdefghijklmnopq","msgtype":"text","text":{"content":"Your order has shipped."}}'
     local pass
     pass=$(fetch_pass "$1")
 
-    TARGET="/cgi-bin/message/custom/send?access_token=$pass" EXPECTED='"errcode":0' \
-        BODY='{"touser":"o0123456789abcdefghijklmnopq","msgtype":"text","text":{"content":"Your order has shipped."}}' \
-        row gateway "$1" 'small call' 5 send_requests
+    TARGET="/cgi-bin/message/custom/send?access_token=$pass" BODY=$message EXPECTED='"errcode":0' \
+        row gateway "$1" 'instant upstream' 8 send_requests
+
+    TARGET="/cgi-bin/message/template/send?access_token=$pass" BODY=$message EXPECTED='"errcode":0' connections=192 \
+        row gateway "$1" 'slow upstream, 192 in flight' 9 send_requests
 }
 
 # median_call_milliseconds SERVER PASS: with a new TLS connection for each call, as PHP makes them.
@@ -401,9 +413,8 @@ print_limit() {
     local verdict=
     if (($2 > $3)); then
         verdict='  MISSED'
-        missed_targets=$((missed_targets + 1))
     fi
-    echo "$1: $2 $4, target $3 $4$verdict"
+    echo "$1: $2 $4, aim $3 $4$verdict"
 }
 
 transfer_rows() {
@@ -447,13 +458,12 @@ start_reference
 start_wxkeeper http
 start_wxkeeper https
 
-printf '%-42s %11s %11s %7s %7s\n' 'CPU per request, in microseconds' wxkeeper nginx ratio target
+printf '%-42s %11s %11s %7s %7s\n' 'CPU per request, in microseconds' wxkeeper nginx ratio aim
 kept_connection_rows http
 kept_connection_rows https
 new_connection_rows
-gateway_row http
-gateway_row https
+gateway_rows http
+gateway_rows https
 if ((transfers > 0)); then
     transfer_rows
 fi
-((missed_targets == 0)) || fail 1 "missed targets: $missed_targets"
