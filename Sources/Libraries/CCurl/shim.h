@@ -76,6 +76,12 @@ static inline void ccurl_multi_set_socket_callback(CURLM *multi, curl_socket_cal
     curl_multi_setopt(multi, CURLMOPT_SOCKETDATA, context);
 }
 
+/// Lets libcurl advance every transfer. Unlike `curl_multi_perform`, this reports new sockets to the socket callback.
+static inline void ccurl_multi_visit_all(CURLM *multi) {
+    int running_count;
+    CURL_IGNORE_DEPRECATION(curl_multi_socket_all(multi, &running_count);)
+}
+
 /// Returns libcurl's built-in CA bundle path, or NULL if it has none.
 static inline const char *ccurl_default_ca_file(void) {
     return curl_version_info(CURLVERSION_NOW)->cainfo;

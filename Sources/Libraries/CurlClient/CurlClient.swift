@@ -25,8 +25,8 @@ package actor CurlClient {
     ///
     /// Its callbacks do not retain them, so this table does.
     private var inFlight: [EasyHandle.ID: Transfer] = [:]
-    /// No transfer times out before this.
-    private var nextTimeoutCheck: ContinuousClock.Instant?
+    /// When to look at all transfers: no later than any `Transfer.nextCheck`.
+    private var nextCheck: ContinuousClock.Instant?
     private var knownHosts: [String: KnownHost] = [:]
 
     /// Creates a client that allows up to `limit` concurrent requests and rejects the rest.
@@ -76,7 +76,7 @@ package actor CurlClient {
 
     /// Combines `open` with the first `read`, which saves a hop to libcurl's thread and one back.
     ///
-    /// The request must not have a `remainder`.
+    /// The request must not have a `remainder`. Unlike the plain `open`, this can throw after sending.
     package func open(
         _ request: CurlRequest,
         before deadline: ContinuousClock.Instant,
@@ -205,30 +205,33 @@ package actor CurlClient {
     /// - Returns: When the next timeout is due. We track timeouts ourselves, because libcurl's are coarse and
     ///   can get lost.
     private func finishRound() -> ContinuousClock.Instant? {
-        let now = ContinuousClock.now
-        var changed = thread.takeChanged()
-        if let nextTimeoutCheck, nextTimeoutCheck <= now {
-            changed.formUnion(inFlight.keys)
-            self.nextTimeoutCheck = nil
+        var due: Set<EasyHandle.ID> = []
+        if let nextCheck, nextCheck <= .now {
+            self.nextCheck = nil
+            due = Set(inFlight.keys)
+            if inFlight.values.contains(where: { !$0.wasSent }) {
+                thread.visitAll()
+            }
         }
 
-        for id in changed {
+        let now = ContinuousClock.now
+        for id in thread.takeChanged().union(due) {
             guard let transfer = inFlight[id] else { continue }
             transfer.roundEnded(at: now)
             if transfer.hasEnded {
                 inFlight[id] = nil
             } else {
-                checkTimeouts(by: transfer.nextCheck)
+                scheduleCheck(by: transfer.nextCheck)
             }
         }
         while let completion = thread.nextCompletion() {
             inFlight.removeValue(forKey: completion.id)?.finish(completion.code)
         }
-        return nextTimeoutCheck
+        return nextCheck
     }
 
-    private func checkTimeouts(by deadline: ContinuousClock.Instant) {
-        if let nextTimeoutCheck, nextTimeoutCheck <= deadline { return }
-        nextTimeoutCheck = deadline
+    private func scheduleCheck(by deadline: ContinuousClock.Instant) {
+        if let nextCheck, nextCheck <= deadline { return }
+        nextCheck = deadline
     }
 }

@@ -8,7 +8,7 @@ import Synchronization
 /// The thread alternates between the actor's jobs and libcurl, and sleeps in `epoll_wait`. A job therefore never
 /// runs inside one of libcurl's callbacks, and can safely add, pause and remove handles.
 ///
-/// It uses libcurl's event interface, so a round's work depends on the sockets that are ready, not on those that wait.
+/// It uses libcurl's event interface, so that an ordinary round visits only the sockets that are ready.
 @safe final class CurlThread: SerialExecutor {
     /// The result of a finished transfer.
     struct Completion {
@@ -198,6 +198,11 @@ import Synchronization
 
     func remove(_ handle: EasyHandle) {
         unsafe curl_multi_remove_handle(multi, handle.pointer)
+    }
+
+    /// Lets libcurl advance every transfer, whether or not it has an event.
+    func visitAll() {
+        unsafe ccurl_multi_visit_all(multi)
     }
 
     /// Notes that a transfer has to be looked at when this round ends.

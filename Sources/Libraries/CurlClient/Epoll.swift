@@ -28,11 +28,11 @@ struct Epoll: ~Copyable {
 
     /// Adds a descriptor, or changes the events that it is watched for.
     ///
-    /// This can fail only if the kernel is out of memory. The descriptor is then never reported.
+    /// If the kernel is out of memory or watches, the descriptor is never reported.
     func watch(_ watched: CInt, for events: Events) {
         var event = unsafe epoll_event(events: events.rawValue, data: epoll_data_t(fd: watched))
         // SAFETY: The kernel copies the event.
-        if unsafe epoll_ctl(descriptor, EPOLL_CTL_ADD, watched, &event) != 0 {
+        if unsafe epoll_ctl(descriptor, EPOLL_CTL_ADD, watched, &event) != 0, errno == EEXIST {
             unsafe epoll_ctl(descriptor, EPOLL_CTL_MOD, watched, &event)
         }
     }

@@ -28,6 +28,10 @@ final class Transfer: @unchecked Sendable {
     ///
     /// We prefer libcurl's own timeout, because its error says which step timed out.
     private static let deadlineGrace = Duration.milliseconds(100)
+    /// How often libcurl has to visit a transfer that is still connecting.
+    ///
+    /// When version 7.88 gives up on an address, it sets no timer for trying the next (fixed in commit 01d8473b25).
+    private static let connectCheckInterval = Duration.milliseconds(50)
 
     private let handle: EasyHandle
     private let thread: CurlThread
@@ -50,7 +54,7 @@ final class Transfer: @unchecked Sendable {
     /// Whether we have let libcurl begin to send.
     ///
     /// From then on, the server may have acted on the request.
-    private var wasSent = false
+    private(set) var wasSent = false
     /// Whether the request is known to have been sent before its deadline.
     private var wasSentInTime = false
     /// The part of the body that the task has written and libcurl has not consumed yet.
@@ -83,6 +87,7 @@ final class Transfer: @unchecked Sendable {
 
     /// The deadline for the next call to `roundEnded`, even if libcurl is idle.
     var nextCheck: ContinuousClock.Instant {
+        guard wasSent else { return .now + Self.connectCheckInterval }
         guard let idleDeadline else { return hardDeadline }
         return min(idleDeadline, hardDeadline)
     }

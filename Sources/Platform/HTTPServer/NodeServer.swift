@@ -113,7 +113,7 @@ package final class NodeServer: Sendable {
                 try await self.mainPort.run(on: MultiThreadedEventLoopGroup.singleton, onListening: onListening)
             }
             guard let publicPort else { return }
-            // The server's task for each connection is a child of this one, and so inherits the executor.
+            // The tasks that run the router are children of this one, and so inherit the executor.
             group.addTask(executorPreference: Self.publicThread) {
                 try await publicPort.run(on: Self.publicThread.loop) { _ in }
             }

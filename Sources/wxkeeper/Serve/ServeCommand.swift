@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import CLinux
+import CurlClient
 import Glibc
 import HTTPServer
 import KeeperConfiguration
@@ -60,6 +61,8 @@ struct ServeCommand: AsyncParsableCommand {
         // Make every file the node creates private, including the reload socket.
         umask(0o077)
         NIOSingletons.groupLoopCountSuggestion = eventLoops
+        // Create the client now. By the time of the first alarm, there may be no descriptor or thread to spare.
+        _ = CurlClient.shared
 
         // Disable dumps before reading any secrets. There is no logger yet, so a failure is reported later.
         var failedToDisableDumps = false

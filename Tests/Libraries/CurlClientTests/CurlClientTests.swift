@@ -30,6 +30,29 @@ struct CurlClientTests {
         #expect(error?.wasSent == false)
     }
 
+    @Test func `the next address is tried if the first does not respond`() async throws {
+        try await SimulatorServer.run(apps: apps) { server in
+            try await Sandbox.with { sandbox in
+                // The kernel ignores new connections while a listener's queue is full.
+                let script = """
+                    import socket, time
+                    listener = socket.create_server(("127.0.0.2", \(server.port)), backlog=0)
+                    queued = socket.create_connection(listener.getsockname())
+                    print("full")
+                    time.sleep(600)
+                    """
+                try await sandbox.start("python3", ["-uc", script]).waitFor("full")
+                let client = CurlClient(hostNames: HostNames { _ in .success(["127.0.0.2", "127.0.0.1"]) })
+                var request = try makeRequest(to: "http://wechat.example:\(server.port)")
+                request.connectTimeout = .seconds(10)
+
+                let response = try await client.send(request, before: farDeadline)
+
+                #expect(response.status == 200)
+            }
+        }
+    }
+
     @Test func `a request is not retried when its keep-alive connection is reset`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
             let client = CurlClient(usesKeepAlive: true)

@@ -32,6 +32,7 @@ struct KeeperChannel: HTTPChannelHandler {
     /// Builds the pipeline.
     ///
     /// The result succeeds when the first request needs the router, and fails if the connection closes before that.
+    /// So a channel initializer must not wait for it, as the one in Hummingbird's server would.
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
         let routed = channel.eventLoop.makePromise(of: Value.self)
         let connection = Connection(channel)

@@ -37,7 +37,7 @@ final class RouterHandover: ChannelInboundHandler {
             wrappingChannelSynchronously: channel,
             configuration: .init(backPressureStrategy: .init(lowWatermark: 2, highWatermark: 4))
         )
-        // A connection accepted during a shutdown is never handled, and NIO traps if it is released while still open.
+        // A canceled server no longer takes the channel, and NIO traps if it is released while still open.
         channel.closeFuture.whenComplete { _ in withExtendedLifetime(routed) {} }
         return routed
     }

@@ -40,6 +40,12 @@ struct ServerPort: Sendable {
         let listener = try await listen(on: eventLoops, quiescing: quiescing) { channel in
             pipeline.setup(channel: channel, logger: logger).whenSuccess { routed.continuation.yield($0) }
         }
+
+        // Whether the listener is shut down or fails, the loop below has to end.
+        let drained = listener.eventLoop.makePromise(of: Void.self)
+        listener.closeFuture.whenComplete { _ in quiescing.initiateShutdown(promise: drained) }
+        drained.futureResult.whenComplete { _ in routed.continuation.finish() }
+
         await onListening(listener.localAddress?.port ?? 0)
 
         await withTaskCancellationOrGracefulShutdownHandler {
@@ -47,14 +53,11 @@ struct ServerPort: Sendable {
                 for await channel in routed.stream {
                     group.addTask { await pipeline.handle(value: channel, logger: logger) }
                 }
-                // Connections are still open only if this task was canceled.
+                // Cancellation ends the loop at once, with connections still open.
                 root.connections.closeAll()
             }
         } onCancelOrGracefulShutdown: {
-            // This closes the listener. The loop above ends when the last connection has closed.
-            let drained = listener.eventLoop.makePromise(of: Void.self)
-            drained.futureResult.whenComplete { _ in routed.continuation.finish() }
-            quiescing.initiateShutdown(promise: drained)
+            quiescing.initiateShutdown(promise: nil)
         }
         try await listener.closeFuture.get()
     }
@@ -79,7 +82,9 @@ struct ServerPort: Sendable {
                     try? listener.syncOptions?.setOption(unsentLimit, value: Self.maxUnsentBytes)
                     try listener.pipeline.syncOperations.addHandlers(
                         AvailableConnectionsChannelHandler(delegate: acceptLimit),
-                        quiescing.makeServerChannelHandler(channel: listener)
+                        quiescing.makeServerChannelHandler(channel: listener),
+                        // Without this, the listener would spin while the process is out of descriptors.
+                        AcceptBackoffHandler(shouldForwardIOErrorCaught: false)
                     )
                 }
             }
