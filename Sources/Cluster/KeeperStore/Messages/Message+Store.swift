@@ -42,11 +42,11 @@ extension Message {
             severity: .warning,
             summary: Localized(
                 en: "classic tokens and forced refreshes need two replicas, but the Redis master has \(count)",
-                zh: "普通版 token 和强制刷新需要两个 Redis 从库，当前主库有 \(count) 个"
+                zh: "普通版 token 和强制刷新需要两个 Redis 从节点，当前主节点有 \(count) 个"
             ),
             advice: Localized(
                 en: "add replicas, so that one is left to confirm a rotation after a failover",
-                zh: "请增加从库，保证主从切换后仍有从库可以确认写入"
+                zh: "请增加从节点，保证主从切换后仍有从节点可以确认写入"
             )
         )
     }

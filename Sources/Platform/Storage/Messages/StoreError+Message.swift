@@ -60,7 +60,7 @@ extension ConnectionFailure {
                 severity: .info,
                 summary: Localized(
                     en: "cannot get the master's address from any sentinel: \(cause.message)",
-                    zh: "无法从哨兵获取主库地址：\(cause.message)"
+                    zh: "无法从哨兵获取主节点地址：\(cause.message)"
                 ),
                 cause: cause.message
             )
@@ -78,8 +78,8 @@ extension ConnectionFailure {
             Message(
                 code: "unknown-master",
                 severity: .info,
-                summary: Localized(en: "unknown master \(name)", zh: "没有名为 \(name) 的主库"),
-                advice: Localized(en: "correct the name in cluster.redis", zh: "请修改 cluster.redis 中的主库名称")
+                summary: Localized(en: "unknown master \(name)", zh: "没有名为 \(name) 的主节点"),
+                advice: Localized(en: "correct the name in cluster.redis", zh: "请修改 cluster.redis 中的主节点名称")
             )
         case .noClusterServer(let cause):
             Message(
@@ -101,7 +101,7 @@ extension ConnectionFailure {
                 severity: .info,
                 summary: Localized(
                     en: "wxkeeper's slot has moved to another master (MOVED)",
-                    zh: "wxkeeper 所在的槽已切换到其他主库（MOVED）"
+                    zh: "wxkeeper 所在的槽已切换到其他主节点（MOVED）"
                 ),
                 advice: Localized(
                     en: "if this persists, run `redis-cli --cluster check`",
@@ -131,7 +131,7 @@ extension ConnectionFailure {
                 ),
                 advice: Localized(
                     en: "find the failed masters with `redis-cli --cluster check`, and restore them",
-                    zh: "请用 `redis-cli --cluster check` 找出故障的主库并恢复"
+                    zh: "请用 `redis-cli --cluster check` 找出故障的主节点并恢复"
                 )
             )
         case .systemError(let error):

@@ -72,10 +72,10 @@ extension StoreRejection.RedisReason {
             Message(
                 code: "redis-readonly",
                 severity: .critical,
-                summary: Localized(en: "this Redis is a replica (READONLY)", zh: "连接的是 Redis 从库（READONLY）"),
+                summary: Localized(en: "this Redis is a replica (READONLY)", zh: "连接的是 Redis 从节点（READONLY）"),
                 advice: Localized(
                     en: "point cluster.redis at the master, or use Sentinel",
-                    zh: "请把 cluster.redis 改为主库地址，或使用哨兵"
+                    zh: "请把 cluster.redis 改为主节点地址，或使用哨兵"
                 ),
                 consequence: .renewalHalted
             )
@@ -85,9 +85,9 @@ extension StoreRejection.RedisReason {
                 severity: .critical,
                 summary: Localized(
                     en: "Redis has fewer replicas than min-replicas-to-write (NOREPLICAS)",
-                    zh: "Redis 从库数量少于 min-replicas-to-write（NOREPLICAS）"
+                    zh: "Redis 从节点数量少于 min-replicas-to-write（NOREPLICAS）"
                 ),
-                advice: Localized(en: "restore its replicas", zh: "请恢复从库"),
+                advice: Localized(en: "restore its replicas", zh: "请恢复从节点"),
                 consequence: .renewalHalted
             )
         case .notReplicated:
@@ -96,14 +96,14 @@ extension StoreRejection.RedisReason {
                 severity: .critical,
                 summary: Localized(
                     en: "no Redis replica is acknowledging writes, so classic tokens cannot be renewed",
-                    zh: "没有 Redis 从库确认写入，普通版 token 无法刷新"
+                    zh: "没有 Redis 从节点确认写入，普通版 token 无法刷新"
                 ),
                 advice: Localized(
                     en: """
                         restore a replica, or reconnect this node to the current master. Callers are not affected \
                         while the current tokens are valid
                         """,
-                    zh: "请恢复从库，或让本节点连接当前的主库；只要现有 token 未失效，业务就不受影响"
+                    zh: "请恢复从节点，或让本节点连接当前的主节点；只要现有 token 未失效，业务就不受影响"
                 )
             )
         case .passwordRequired:
