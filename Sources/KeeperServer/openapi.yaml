@@ -511,7 +511,7 @@ paths:
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 10000, default: 100 } }
       responses:
         "200":
-          description: Newest first. A call has failed if `errcode` is not 0, or `status` is 400 or more.
+          description: Newest first. A call has failed if `errcode` is not 0, `status` is 400 or more, or `error` is set.
           content:
             application/json:
               schema:

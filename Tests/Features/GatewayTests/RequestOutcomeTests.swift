@@ -96,6 +96,18 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: [(200, "web filter"), (502, "WeChat itself")])
+    func `a call that gets a web page fails with advice that fits its status`(status: Int, words: String) async throws {
+        try await TestServer.withSimulator(clients: Self.clients) { node, wechat in
+            wechat.arm(SimulatedFault(.status(status), endpoint: .message))
+            _ = try await node.send(http("POST /cgi-bin/message/custom/send?access_token=bot-key"))
+
+            let calls = OutcomeSeries(program: .client(id: "bot"), kind: .call, app: "wx1")
+            #expect(node.fake.outcomes.table.rows[calls]?.cause?.advice()?.contains(words) == true)
+            #expect(node.server.callLog.traffic.recorder.take().failed.count == 1)
+        }
+    }
+
     @Test func `failing keyless calls cannot flush the call log`() async throws {
         try await TestServer.withSimulator(clients: Self.clients) { node, _ in
             for _ in 1...110 {

@@ -20,7 +20,7 @@ package struct CallRecord: Hashable, Sendable {
     package var rid: String?
     /// The time from the request head to the start of the response.
     package var milliseconds = 0
-    /// The code of our own error, if we rejected the call, could not send it or got no response.
+    /// The code of our own error, if we rejected the call, could not send it or got no response from the API.
     package var error: String?
     /// The `errmsg` that the caller received for that error.
     package var errorMessage: Localized?
@@ -33,7 +33,7 @@ package struct CallRecord: Hashable, Sendable {
         self.path = path
     }
 
-    package var hasFailed: Bool { errcode != 0 || status >= 400 }
+    package var hasFailed: Bool { errcode != 0 || status >= 400 || error != nil }
 
     var startedAt: Date { Date(unixMilliseconds: at.unixMilliseconds - milliseconds) }
 

@@ -128,8 +128,8 @@ package enum Explanation {
         // Users and messages.
         case 40_003:
             Localized(
-                en: "the openid (userid for WeCom) does not belong to this app; openids cannot be shared between apps",
-                zh: "openid（企业微信为 userid）不属于这个应用，不同应用的 openid 不能混用"
+                en: "the openid (userid for WeCom) does not belong to this app; use the one that this app received",
+                zh: "openid（企业微信为 userid）不属于这个应用，不同应用的 openid 不能混用，请使用本应用获取的 openid"
             )
         case 40_008:
             Localized(
@@ -180,17 +180,20 @@ package enum Explanation {
         case 48_002:
             Localized(
                 en: """
-                    the user has turned off messages from the account or, for WeCom, the app is not authorized to use \
-                    this API
+                    the user has turned off messages from the account; stop sending to this user. For WeCom, the app \
+                    is not authorized to use this API; grant it access in WeCom's console
                     """,
-                zh: "用户关闭了公众号的消息接收；在企业微信里表示应用无权调用该接口"
+                zh: "用户关闭了公众号的消息接收，请停止发送；在企业微信里表示应用无权调用该接口，请到管理后台授权"
             )
 
         // Template and subscription messages.
         case 40_036, 40_037:
             Localized(
-                en: "the template_id is not valid for this app; it may have been deleted or belong to another account",
-                zh: "template_id 无效，模板可能已被删除，或者属于其他账号"
+                en: """
+                    the template was deleted or belongs to another account; use one that WeChat's console lists for \
+                    this app, and update the program's template_id
+                    """,
+                zh: "template_id 无效，模板可能已被删除，或者属于其他账号，请到微信后台选用本账号的模板，并更新程序里的 template_id"
             )
         case 40_165, 41_030:
             Localized(
@@ -320,8 +323,8 @@ package enum Explanation {
             )
         case 60_111:
             Localized(
-                en: "there is no member with this userid; the member may have left",
-                zh: "userid 不存在，成员可能已离职"
+                en: "there is no member with this userid; correct it, or remove it if the member has left",
+                zh: "userid 不存在，请核对；如果成员已离职，请从名单中移除"
             )
         case 81_013:
             Localized(
@@ -330,8 +333,8 @@ package enum Explanation {
             )
         case 84_061:
             Localized(
-                en: "this person is not an external contact of the member; the contact may have been deleted",
-                zh: "该用户不是成员的外部联系人，好友关系可能已被删除"
+                en: "this person is not an external contact of the member; fetch the member's contacts again",
+                zh: "该用户不是成员的外部联系人，好友关系可能已被删除，请重新获取客户列表"
             )
         case 93_000:
             Localized(
@@ -341,5 +344,22 @@ package enum Explanation {
         default:
             nil
         }
+    }
+
+    /// Explains an HTTP error that came without an errcode.
+    static func of(status: Int) -> Localized {
+        guard status >= 500 else {
+            return Localized(
+                en: "check the path, and any proxy between the nodes and WeChat",
+                zh: "请检查请求路径，以及节点与微信之间的代理"
+            )
+        }
+        return Localized(
+            en: """
+                check any proxy between the nodes and WeChat. Otherwise WeChat itself is failing: wait for it to \
+                recover, and check whether a call took effect before you retry it
+                """,
+            zh: "请检查节点与微信之间的代理。如果不是代理的问题，就是微信自身故障，请等待恢复，重发前先确认调用是否已经生效"
+        )
     }
 }

@@ -73,7 +73,7 @@ extension Message {
     package static func rejectedByWeChat(_ call: CallRecord) -> Message {
         let generalAdvice =
             call.errcode == 0
-            ? Localized(en: "check the path, and any proxy between the nodes and WeChat", zh: "请检查请求路径，以及节点与微信之间的代理")
+            ? Explanation.of(status: call.status)
             : Localized(en: "look up the errcode in WeChat's documentation", zh: "请在微信文档中查询这个错误码")
         let advice = call.explanation ?? generalAdvice
         var message = Message(

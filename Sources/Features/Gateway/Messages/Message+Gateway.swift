@@ -316,6 +316,16 @@ extension Message {
         )
     }
 
+    static let callGotWebPage = Message(
+        code: "gateway.web-page",
+        severity: .warning,
+        summary: Localized(en: "the response is a web page, not an API response", zh: "收到的是网页，而不是接口的响应"),
+        advice: Localized(
+            en: "check the path and wechat.base-url, and allow WeChat's hosts in any proxy or web filter on the way",
+            zh: "请检查请求路径和 wechat.base-url，并在沿途的代理或上网行为管理设备上放行微信的域名"
+        )
+    )
+
     package static func spoolUnusable(folder: String) -> Message {
         Message(
             code: "gateway.no-spool",

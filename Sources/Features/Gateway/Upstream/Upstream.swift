@@ -76,6 +76,10 @@ final class Upstream: Sendable {
         call.requester.attribution.update { details in
             details.errcode = reply?.errcode ?? 0
             details.rid = reply?.requestID
+            // A proxy's block page may come with HTTP 200. A download, however, can be any file.
+            if response.status == 200, !call.path.isDownload, response.isWebPage {
+                details.error = .callGotWebPage
+            }
         }
         if let reply {
             updateAddressAlarm(after: call, reply, token: token)
@@ -151,5 +155,14 @@ final class Upstream: Sendable {
                 tokens.recordAddressRejection(nil, of: app.id)
             }
         }
+    }
+}
+
+extension CurlResponse {
+    /// The content type alone does not tell, because JSON may be labeled as HTML too.
+    fileprivate var isWebPage: Bool {
+        let firstVisibleByte = body.first { $0 > UInt8(ascii: " ") }
+        guard firstVisibleByte == UInt8(ascii: "<"), let type = header("content-type") else { return false }
+        return type.utf8.starts(with: "text/html".utf8)
     }
 }

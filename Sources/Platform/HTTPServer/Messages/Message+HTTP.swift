@@ -63,8 +63,8 @@ extension Message {
                     """
             ),
             advice: Localized(
-                en: "if it is part of another value, URL-encode that value",
-                zh: "如果它是某个参数值的一部分，请先对该值做 URL 编码"
+                en: "rename or remove the parameter; if it is part of another value, URL-encode that value",
+                zh: "请改正参数名或去掉该参数；如果它是某个参数值的一部分，请先对该值做 URL 编码"
             )
         )
     }

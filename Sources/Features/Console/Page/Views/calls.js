@@ -45,7 +45,7 @@ export function callsView() {
 }
 
 function hasFailed(call) {
-  return Boolean(call.errcode) || call.status >= 400;
+  return Boolean(call.errcode || call.error) || call.status >= 400;
 }
 
 /** wxkeeper's own code for a failure, or else WeChat's. */
