@@ -239,8 +239,11 @@ extension StoreError {
                 zh: "Redis 内存用量已超过 maxmemory 的四分之三，或最近 10 分钟内曾经写满"
             )
             advice = Localized(
-                en: "raise maxmemory, free some memory, or lower cluster.redis-budget",
-                zh: "请调大 maxmemory、清理数据，或调小 cluster.redis-budget"
+                en: """
+                    raise maxmemory to over twice the memory in use; or free some memory or lower \
+                    cluster.redis-budget, and wait up to ten minutes
+                    """,
+                zh: "请把 maxmemory 调到已用内存的两倍以上；也可以清理数据或调小 cluster.redis-budget，最多 10 分钟后恢复"
             )
         case .rejected(.redis(.noPermission, _)), .rejected(.redis(.commandUnavailable, _)),
             .rejected(.redis(.tooOld, _)):

@@ -13,7 +13,8 @@ package struct RedisBudget: Sendable, Equatable {
     package var callLogBytes: Int
     /// Whether Redis has rejected a write from this node for lack of memory in the last ten minutes.
     ///
-    /// Both limits are then zero, and each feature deletes its data from Redis.
+    /// Both limits are then zero, and each feature deletes its data from Redis. It ends early if `maxmemory` is
+    /// removed, or changed so that half of it is free.
     package var isSuspended: Bool
 
     /// Gives three quarters to the events, and the rest to the call log.
@@ -71,6 +72,10 @@ package struct RedisBudgetPolicy {
         let isHalfEmpty = memory.limit.map { memory.used <= $0 / 2 } ?? false
         if isLimitRemoved || isHalfEmpty {
             reducedBytes = nil
+            // Free memory alone may only be the data that we deleted. A new limit means that an operator has acted.
+            if maxMemory != nil, memory.limit != maxMemory {
+                suspendedUntil = nil
+            }
         }
         maxMemory = memory.limit
     }

@@ -47,6 +47,17 @@ extension StoreTests {
             #expect(policy.budget(at: start + .seconds(600)) == RedisBudget(totalBytes: expectedMB << 20))
         }
 
+        @Test(arguments: [(60, 128, false), (60, nil, false), (60, 70, true), (10, 64, true)] as [(Int, Int?, Bool)])
+        func `only a much higher maxmemory ends a suspension early`(usedMB: Int, limitMB: Int?, isSuspended: Bool) {
+            var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
+            policy.record(RedisBudgetPolicy.Memory(used: 64 << 20, limit: 64 << 20))
+            policy.recordOutOfMemory(at: start)
+
+            policy.record(RedisBudgetPolicy.Memory(used: usedMB << 20, limit: limitMB.map { $0 << 20 }))
+
+            #expect(policy.budget(at: start).isSuspended == isSuspended)
+        }
+
         // MARK: In Redis
 
         @Test func `a lower maxmemory lowers the budget and shortens the call log`() async throws {
