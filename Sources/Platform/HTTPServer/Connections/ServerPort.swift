@@ -82,9 +82,7 @@ struct ServerPort: Sendable {
                     try? listener.syncOptions?.setOption(unsentLimit, value: Self.maxUnsentBytes)
                     try listener.pipeline.syncOperations.addHandlers(
                         AvailableConnectionsChannelHandler(delegate: acceptLimit),
-                        quiescing.makeServerChannelHandler(channel: listener),
-                        // Without this, the listener would spin while the process is out of descriptors.
-                        AcceptBackoffHandler(shouldForwardIOErrorCaught: false)
+                        quiescing.makeServerChannelHandler(channel: listener)
                     )
                 }
             }
