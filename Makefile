@@ -21,7 +21,7 @@ format: ## Format the Swift sources in place
 fuzz: ## Fuzz each parser of outside input for a minute
 	deploy/scripts/fuzz.sh
 
-bench: ## Check the targets for CPU per request, latency and memory; needs a quiet machine
+bench: ## Measure CPU per request, and check the limits on latency and memory; needs a quiet machine
 	deploy/scripts/install.sh wrk nginx libnginx-mod-http-echo
 	status=0; \
 	deploy/benchmark.sh || status=1; \

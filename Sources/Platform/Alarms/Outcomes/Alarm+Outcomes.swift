@@ -41,10 +41,15 @@ extension Alarm {
 }
 
 extension FailingSeries {
+    fileprivate enum Priority: Comparable {
+        case dueForWebhook, conclusive, inconclusive
+    }
+
     /// Sorts the most serious first, in the same order on every node.
-    fileprivate var rank: (Int, Int, String) {
+    fileprivate var rank: (Priority, String) {
         let name = [programID, series.kind.rawValue, series.app, series.path].compactMap(\.self).joined(separator: " ")
-        return (isDueForWebhook ? 0 : 1, series.isConclusive ? 0 : 1, name)
+        if isDueForWebhook { return (.dueForWebhook, name) }
+        return (series.isConclusive ? .conclusive : .inconclusive, name)
     }
 
     fileprivate var programID: String {
