@@ -199,6 +199,7 @@ struct DropInController: Sendable {
         request.requester.attribution.record(app: app)
         let reading: Reading
         do {
+            request.countOutcome(underTicket: name)
             reading = try tokens.serve(app, ticket: app.ticketType(named: name))
         } catch {
             let isCallerError = error.status != .serviceUnavailable

@@ -21,6 +21,7 @@ struct TokenController: Sendable {
     /// `GET /ticket`.
     func ticket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let app = try request.requester.app(named: request.query["appid"], by: request.client)
+        request.countOutcome(underTicket: request.query["type"])
         let type = try app.ticketType(named: request.query["type"])
         return response(with: try tokens.serve(app, ticket: type), as: "ticket", of: app)
     }
