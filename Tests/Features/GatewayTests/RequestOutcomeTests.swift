@@ -35,6 +35,14 @@ import WeChatSimulator
         }
     }
 
+    @Test func `each ticket type is judged separately`() async throws {
+        try await TestServer.with { node in
+            _ = try await node.get("/ticket?appid=wx1&type=wx_card", key: "shop-key")
+
+            #expect(node.fake.outcomes.table.rows.keys.contains { $0.path == "wx_card" })
+        }
+    }
+
     @Test(arguments: [
         (["X-Forwarded-For: 10.0.0.7"], true),
         (["X-Forwarded-For: 10.0.0.7, 10.0.0.2"], true),

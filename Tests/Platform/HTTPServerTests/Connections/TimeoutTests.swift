@@ -27,7 +27,7 @@ import Testing
             try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
             channel.remoteAddress = nil
 
-            _ = server.http.mainPort.makeChannel { _, _, _ in }.setup(channel: channel, logger: LogRecorder().logger)
+            _ = server.http.mainPort.makeChannel().setup(channel: channel, logger: LogRecorder().logger)
 
             #expect(!channel.isActive)
             _ = try channel.finish(acceptAlreadyClosed: true)
