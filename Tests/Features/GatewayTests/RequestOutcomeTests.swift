@@ -37,9 +37,9 @@ import WeChatSimulator
 
     @Test func `each ticket type is judged separately`() async throws {
         try await TestServer.with { node in
-            _ = try await node.get("/ticket?appid=wx1&type=wx_card", key: "shop-key")
+            _ = try await node.get("/ticket?appid=wx1&type=agent_config", key: "shop-key")
 
-            #expect(node.fake.outcomes.table.rows.keys.contains { $0.path == "wx_card" })
+            #expect(node.fake.outcomes.table.rows.keys.contains { $0.path == "agent_config" })
         }
     }
 
