@@ -193,7 +193,7 @@ private let hello = SimulatedPusher.text("confidential")
             try await fixture.push(SimulatedPusher.event("subscribe"))
 
             try await fixture.waitForDeliveries(1)
-            try await eventually(front, shows: "redirects are not followed", at: "/inbox")
+            try await eventually(front, shows: "Redirects are not followed", at: "/inbox")
             try await eventually(
                 front,
                 shows: #"events_waiting{app="wxstable",subscriber="program"} 1"#,
