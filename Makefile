@@ -1,10 +1,10 @@
 # Shortcuts for the scripts under deploy/. Each script begins with a description of itself and its options.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all format fuzz bench package
+.PHONY: help demo test test-all format fuzz bench package release-check
 
 help: ## List these targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-15s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 demo: ## Build and start a cluster on this machine, with a simulated WeChat
 	deploy/demo.sh
@@ -30,3 +30,6 @@ bench: ## Measure CPU per request, and check the limits on latency and memory; n
 
 package: ## Build a .deb and a .tar.gz in .build/packages
 	deploy/scripts/package.sh
+
+release-check: ## Run all that CI leaves out, which takes hours; STEPS="worlds fuzz" runs only those
+	deploy/release-check.sh $(STEPS)

@@ -6,7 +6,7 @@
 #   WXKEEPER_CLIENT_KEY=…        # openssl rand -hex 32; for your programs
 #   WXKEEPER_ADMIN_KEY=…         # openssl rand -hex 32; for you, at http://127.0.0.1:2130/
 #
-#   docker build --file deploy/docker/Dockerfile --tag wxkeeper:0.1.0 .
+#   docker build --file deploy/docker/Dockerfile --tag wxkeeper:1.0.0-rc.1 .
 #   docker compose --file deploy/compose.yaml up --detach --wait
 #   curl -H 'Authorization: Bearer CLIENT_KEY' http://127.0.0.1:2130/token
 #
@@ -16,7 +16,7 @@
 name: wxkeeper
 
 x-node: &node
-  image: wxkeeper:0.1.0
+  image: wxkeeper:1.0.0-rc.1
   # This image is not published to any registry.
   pull_policy: never
   depends_on: { redis: { condition: service_healthy } }

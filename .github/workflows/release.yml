@@ -1,4 +1,4 @@
-# For a tag such as v0.1.0: builds the packages and the image for amd64 and arm64, pushes the image to this
+# For a tag such as v1.0.0-rc.1: builds the packages and the image for amd64 and arm64, pushes the image to this
 # repository's container registry, and drafts a release with checksums and SBOMs. A maintainer publishes the draft.
 #
 # This workflow has not been run yet, so watch its first run.

@@ -8,7 +8,7 @@ struct Wxkeeper: AsyncParsableCommand {
             zh: "微信 access_token 中控服务。"
         ).translated,
         discussion: "WXKEEPER_APPID=wx… WXKEEPER_APPSECRET=… wxkeeper serve",
-        version: "0.1.0",
+        version: "1.0.0-rc.1",
         subcommands: [
             ServeCommand.self,
             InitCommand.self,

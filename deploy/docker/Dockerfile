@@ -1,9 +1,9 @@
 # The program, its libraries and the CA certificates, with no shell and no root user.
 #
-#   docker build --file deploy/docker/Dockerfile --tag wxkeeper:0.1.0 .
+#   docker build --file deploy/docker/Dockerfile --tag wxkeeper:1.0.0-rc.1 .
 #   docker run --read-only --volume /var/tmp --volume wxkeeper:/var/lib/wxkeeper --publish 127.0.0.1:2130:2130 \
 #     --env WXKEEPER_LISTEN=0.0.0.0:2130 --env WXKEEPER_APPID --env WXKEEPER_APPSECRET --env WXKEEPER_CLIENT_KEY \
-#     wxkeeper:0.1.0
+#     wxkeeper:1.0.0-rc.1
 #
 # To use a configuration file, mount it and append `serve --config FILE`. With TLS or another port, set WXKEEPER_URL
 # for the health check. Needs Docker 20.10.10 or later.

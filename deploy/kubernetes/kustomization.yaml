@@ -29,4 +29,4 @@ configMapGenerator:
 images:
   - name: wxkeeper
     newName: wxkeeper
-    newTag: 0.1.0
+    newTag: 1.0.0-rc.1

@@ -16,7 +16,8 @@ fuzzer=.build/debug/fuzzer
 deploy/scripts/install.sh
 WXKEEPER_FUZZ=1 deploy/scripts/build.sh --product fuzzer
 if ((${#targets[@]} == 0)); then
-    mapfile -t targets < <("$fuzzer")
+    names=$("$fuzzer")
+    mapfile -t targets <<<"$names"
 fi
 
 status=0

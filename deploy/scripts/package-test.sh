@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
-# Tests the Debian package and the image's files on a minimal Debian 12 with systemd, in a container. Needs root.
+# Tests the Debian package and the image's files on a minimal Debian 12 with systemd, in a container. Uses sudo.
 #
 #   deploy/scripts/package-test.sh [PACKAGE]     Default: what package.sh built.
 set -euo pipefail
+if ((EUID != 0)); then
+    exec sudo env "PATH=$PATH:/usr/sbin" "$0" "$@"
+fi
 given_package=${1:+$(realpath "$1")}
 cd "$(dirname "$0")/../.."
 package=${given_package:-$(realpath --canonicalize-existing .build/packages/wxkeeper_*.deb)}

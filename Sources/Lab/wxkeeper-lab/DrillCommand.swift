@@ -51,6 +51,9 @@ struct DrillCommand: AsyncParsableCommand {
     @Flag(help: "Use longer timeouts on a busy machine. Not suitable for drills that freeze a node.")
     var longTimeouts = false
 
+    @Flag(help: "Measure takeovers, but do not fail if one is slow.")
+    var noTakeoverLimit = false
+
     @OptionGroup(title: "Storm options")
     var storm: StormOptions
 
@@ -93,8 +96,8 @@ struct DrillCommand: AsyncParsableCommand {
     private var isStorm: Bool { names.contains(StormDrill.name) }
 
     private var selectedDrills: [Drill] {
-        if names.contains("all") { return Drill.all }
-        return Drill.all.filter { names.contains($0.name) }
+        let drills = Drill.all.filter { names.contains("all") || names.contains($0.name) }
+        return noTakeoverLimit ? drills.map(\.withoutTakeoverLimit) : drills
     }
 
     private var requiredPrograms: [String] {

@@ -41,6 +41,13 @@ package struct Drill: Sendable {
     /// The total number of rotations expected, including the forced refresh at the end of the drill.
     package var expectedRotations: Int { rotations + 1 }
 
+    /// A copy of this drill that measures the takeover, but does not fail if it is slow.
+    package var withoutTakeoverLimit: Drill {
+        var drill = self
+        drill.maxTakeover = nil
+        return drill
+    }
+
     /// Starts a cluster, applies the fault, lets the cluster recover, and forces a token rotation.
     ///
     /// Throws if the cluster fails to start or a node crashes. Any other failure is part of the recording.

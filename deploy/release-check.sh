@@ -1,0 +1,163 @@
+#!/usr/bin/env bash
+# Runs the checks that CI leaves out. A step that fails does not stop the others.
+#
+#   deploy/release-check.sh [--skip-build] [STEP...]     Default: every step.
+#
+#   STEP            MINUTES     on two cores; those marked * are CPU-bound, and the others mostly wait
+#   build           15 *        The release build, the laboratory and the tests. Other steps run it if they need it.
+#   modules          5 *        These four run the groups of run-tests.sh, with their long tests and the release build.
+#   cluster         27
+#   callbacks       22
+#   sdks             8 *
+#   costs            3 *        Hostile input and floods must not use up the CPU or the memory.
+#   worlds           3 *        10,000 simulated worlds of each kind.
+#   drills           5          Every drill, behind HAProxy.
+#   drills-nginx     5          Every drill, behind nginx and over TLS.
+#   storm            6          Five minutes of random faults, with a new seed each time.
+#   storm-sentinel   6
+#   storm-cluster    6          The same on Redis Cluster.
+#   package          4          Builds the packages and tests them under systemd. Uses sudo unless you are root.
+#   tsan            15 *        The sanitizers. They have their own builds, and the last two share one.
+#   asan            15 *
+#   leaks            1 *
+#   fuzz             8 *        30 seconds for each parser. It comes last, because it recompiles the debug build.
+#
+# To run steps side by side, run `build` first, and then start each with --skip-build. The logs and the summary are in
+# .build/release-check. The summary has every step's latest result and its commit, and names any test that was skipped.
+set -uo pipefail
+cd "$(dirname "$0")/.." || exit
+
+all_steps=(
+    build modules cluster callbacks sdks costs worlds drills drills-nginx storm storm-sentinel storm-cluster
+    package tsan asan leaks fuzz
+)
+logs=.build/release-check
+lab=.build/debug/wxkeeper-lab
+
+# CI builds with this too, so its build can be reused.
+export WXKEEPER_STRICT=1
+export WXKEEPER_PROGRAM=$PWD/.build/release/wxkeeper
+
+run_step() {
+    case $1 in
+    build) build ;;
+    modules) WXKEEPER_LONG=1 deploy/scripts/run-tests.sh computing modules ;;
+    cluster | callbacks | sdks) WXKEEPER_LONG=1 deploy/scripts/run-tests.sh "$1" ;;
+    costs) deploy/scripts/run-tests.sh costs ;;
+    worlds) run_worlds ;;
+    drills) run_drills --report "$logs/$1.html" ;;
+    drills-nginx) run_drills --report "$logs/$1.html" --balancer nginx --tls ;;
+    storm) run_storm ;;
+    storm-sentinel) run_storm --sentinel ;;
+    storm-cluster) run_storm --redis-cluster ;;
+    package) deploy/scripts/package.sh "$WXKEEPER_PROGRAM" && deploy/scripts/package-test.sh ;;
+    tsan) deploy/scripts/sanitizers.sh thread ;;
+    asan) deploy/scripts/sanitizers.sh address ;;
+    leaks) deploy/scripts/sanitizers.sh leaks ;;
+    fuzz) deploy/scripts/fuzz.sh 30 ;;
+    esac
+}
+
+build() {
+    deploy/scripts/install.sh python3 nginx nutcracker wrk &&
+        deploy/scripts/build-release.sh &&
+        deploy/scripts/build.sh --build-tests
+}
+
+run_worlds() {
+    local kind status=0
+    for kind in ordinary replicas harsh outage; do
+        "$lab" worlds 10000 --kind "$kind" || status=1
+    done
+    return "$status"
+}
+
+# Takeover times depend on the machine, so they are left to `make bench`.
+run_drills() {
+    timeout --foreground --signal=KILL 1h "$lab" drill all --no-takeover-limit "$@"
+}
+
+run_storm() {
+    timeout --foreground --signal=KILL 1h "$lab" drill storm --duration 5m --long-timeouts --logs "$logs" "$@"
+}
+
+needs_build() {
+    [[ ! $1 =~ ^(build|tsan|asan|leaks|fuzz)$ ]]
+}
+
+# Runs a step, unless it would test the programs of another commit.
+run_step_if_built() {
+    if needs_build "$1" && ! grep --quiet --no-messages "^ok $commit " "$logs/build.result"; then
+        echo "the build step has not passed for commit $commit; run: deploy/release-check.sh build"
+        return 1
+    fi
+    run_step "$1"
+}
+
+# Runs a step, and saves its output in STEP.log and "RESULT COMMIT SECONDS" in STEP.result.
+record_step() {
+    local step=$1 start=$SECONDS result=ok
+    echo "==> release check: $step"
+    echo "unfinished $commit -" >"$logs/$step.result"
+    run_step_if_built "$step" 2>&1 | tee "$logs/$step.log" || result=FAILED
+    echo "$result $commit $((SECONDS - start))" >"$logs/$step.result"
+    [[ $result == ok ]]
+}
+
+print_row() {
+    printf '%-16s %-11s %-22s %7s\n' "$@"
+}
+
+print_summary() {
+    local step fields passed
+    echo
+    print_row step result commit seconds
+    for step in "${all_steps[@]}"; do
+        if [[ ! -e $logs/$step.result ]]; then
+            print_row "$step" 'not run' - -
+            continue
+        fi
+        read -ra fields <"$logs/$step.result"
+        print_row "$step" "${fields[@]}"
+        sed --quiet --regexp-extended 's/^[^ ]+ +(Test .* skipped(\.$|: ))/    \1/p' "$logs/$step.log"
+    done
+    passed=$(cat "$logs"/*.result | grep --count "^ok $commit ")
+    printf '\n%d of %d steps have passed on commit %s. The logs are in %s.\n' "$passed" ${#all_steps[@]} "$commit" "$logs"
+}
+
+commit=$(git rev-parse --short=12 HEAD) || exit
+if [[ -n $(git status --porcelain) ]]; then
+    commit+=-modified
+fi
+
+should_build=true
+if [[ ${1:-} == --skip-build ]]; then
+    should_build=false
+    shift
+fi
+
+steps=()
+for step in "${@:-${all_steps[@]}}"; do
+    if ! printf '%s\n' "${all_steps[@]}" | grep --line-regexp --fixed-strings -- "$step" >/dev/null; then
+        echo "unknown step $step: use ${all_steps[*]}" >&2
+        exit 64
+    fi
+    if [[ $step == build ]]; then
+        should_build=false
+    elif $should_build && needs_build "$step"; then
+        should_build=false
+        steps+=(build)
+    fi
+    steps+=("$step")
+done
+
+# Without this, Ctrl-C could count as the failure of one step, and start the next.
+trap 'exit 130' INT
+
+mkdir -p "$logs"
+status=0
+for step in "${steps[@]}"; do
+    record_step "$step" || status=1
+done
+print_summary | tee "$logs/summary.txt"
+exit "$status"
