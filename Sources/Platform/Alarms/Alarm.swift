@@ -50,6 +50,10 @@ package struct Alarm: Hashable, Sendable {
     ///
     /// A chat message that includes that alarm can omit this one.
     package var explainedBy: Subject?
+    /// The failing programs that share this alarm.
+    ///
+    /// The subject can change as programs join or leave. No all-clear is sent while any of them is in another alarm.
+    var programs: Set<String> = []
 
     /// Creates an alarm.
     ///

@@ -12,6 +12,8 @@ import Testing
         var tables = [OutcomeTable](repeating: OutcomeTable(), count: 3)
         var now = Instant.origin
         var turn = 0
+        var detector = FailureDetector()
+        var tracker = AlarmTracker()
 
         /// Sends requests at every step, each time to the next node.
         mutating func run(for seconds: Int, every step: Int = 5, _ requests: (_ node: Int) -> [Outcome]) {
@@ -28,10 +30,23 @@ import Testing
             }
         }
 
-        func alarms() throws -> [Alarm] {
+        mutating func alarms() throws -> [Alarm] {
             let named = tables.enumerated().map { (NodeName("n\($0)"), $1.relative(to: now)) }
             let directory = Directory(try makeConfiguration(""))
-            return Alarm.requestsFailing(in: Dictionary(uniqueKeysWithValues: named), directory: directory)
+            return detector.check(Dictionary(uniqueKeysWithValues: named), directory: directory)
+        }
+
+        /// Fails these clients' requests for six minutes, and returns what the webhook receives.
+        mutating func reports(whileFailing clients: [String]) throws -> [AlarmReport.State] {
+            var states: [AlarmReport.State] = []
+            for _ in 1...12 {
+                run(for: 30) { _ in clients.map { failed(by: .client(id: $0)) } }
+                let due = try alarms().filter { !$0.isConsoleOnly }
+                let reports = tracker.due(due, unowned: [], at: now)
+                tracker.recordSuccess(reports, at: now)
+                states += reports.map(\.state)
+            }
+            return states
         }
     }
 
@@ -57,8 +72,25 @@ import Testing
 
     @Test mutating func `the alarm clears soon after requests are served again`() throws {
         cluster.run(for: 400) { _ in [failed()] }
+        try #require(try cluster.alarms().count == 1)
         cluster.run(for: 15) { _ in [served()] }
         #expect(try cluster.alarms().isEmpty)
+    }
+
+    @Test mutating func `the alarm does not flap while half of the requests fail`() throws {
+        var random = SplitMix64(seed: 1)
+        cluster.run(for: 400) { _ in [failed(), failed(), served()] }
+        for _ in 1...100 {
+            cluster.run(for: 5) { _ in (1...3).map { _ in Bool.random(using: &random) ? failed() : served() } }
+            try #require(try cluster.alarms().map(\.isConsoleOnly) == [false])
+        }
+    }
+
+    @Test mutating func `no all-clear is sent for a failing program when another joins or leaves its alarm`() throws {
+        #expect(try cluster.reports(whileFailing: ["shop"]) == [.raised])
+        #expect(try cluster.reports(whileFailing: ["crm", "shop"]) == [.raised])
+        #expect(try cluster.reports(whileFailing: ["shop"]) == [])
+        #expect(try cluster.reports(whileFailing: []) == [.cleared, .cleared])
     }
 
     @Test mutating func `the alarm clears when the program has gone away`() throws {

@@ -19,12 +19,13 @@ struct OutcomeMonitor {
 
     /// Runs until the task is cancelled.
     func run() async {
+        var detector = FailureDetector()
         while await Task.pause(for: Self.period) {
             var tables = await peerTables()
             ledger.update(following: Array(tables.values))
             tables[table.node.me.name] = ledger.table
 
-            let alarms = Alarm.requestsFailing(in: tables, directory: directory.value)
+            let alarms = detector.check(tables, directory: directory.value)
             let isShared = ledger.timeSinceShared < Self.maxUnsharedTime
             board.set(isShared ? AlarmBoard.Alarms(shared: alarms) : AlarmBoard.Alarms(own: alarms), from: "outcomes")
         }

@@ -1,6 +1,6 @@
 import Basics
-package import KeeperConfiguration
-package import KeeperCore
+import KeeperConfiguration
+import KeeperCore
 import Localization
 
 extension Alarm {
@@ -8,15 +8,11 @@ extension Alarm {
     /// If a cause needs different advice for more programs than this, they probably share a deeper cause.
     private static let maxAlarmsPerCause = 3
 
-    /// Returns the alarms about programs whose requests are failing, given every node's `OutcomeLedger.table`.
+    /// Returns the alarms about programs whose requests are failing.
     ///
     /// A program is in at most one alarm, which it shares with the programs that fail for the same reason. The alarm
     /// is on the console after a minute, and goes to the webhook after five.
-    package static func requestsFailing(in tables: [NodeName: OutcomeTable], directory: Directory) -> [Alarm] {
-        let allSeries = Set(tables.values.flatMap(\.rows.keys))
-        let failing = allSeries.compactMap { series in
-            FailingSeries.find(series, in: tables.compactMapValues { $0.rows[series] })
-        }
+    static func requestsFailing(_ failing: [FailingSeries], directory: Directory) -> [Alarm] {
         let ranked = failing.map { (series: $0, rank: $0.rank) }.sorted { $0.rank < $1.rank }.map(\.series)
         let programs = ranked.grouped(by: \.programID).map { $0[0] }
 
@@ -34,8 +30,9 @@ extension Alarm {
         let isAboutOneApp = group.allSatisfy { $0.series.app == first.series.app }
         let app = isAboutOneApp ? first.series.app.flatMap(directory.app(id:)) : nil
         self.init(.requestsFailing(group), about: app.map { CredentialID($0.id) }, isUrgent: true)
+        programs = Set(group.map(\.programID))
         // The name must not change as more of the group becomes due, or the alarm would be sent again.
-        subject.name = group.map(\.programID).min()
+        subject.name = programs.min()
         isConsoleOnly = !first.isDueForWebhook
     }
 }

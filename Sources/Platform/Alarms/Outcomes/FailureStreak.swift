@@ -19,10 +19,14 @@ struct FailureStreak {
 
     /// How many of the requests must fail.
     enum Share {
-        case most, all
+        case overQuarter, most, all
 
         func isReached(failed: Int, served: Int) -> Bool {
-            self == .most ? failed > served : served == 0
+            switch self {
+            case .overQuarter: failed * 4 > failed + served
+            case .most: failed > served
+            case .all: served == 0
+            }
         }
     }
 
@@ -36,7 +40,7 @@ struct FailureStreak {
     private static let maxCountedWait = Duration.seconds(40)
     /// A program has gone away after this long without failing, or after twice its longest pause.
     private static let minSilence = Duration.seconds(30)
-    /// A program has recovered after this long without failing, if `recoveryCount` requests were served since.
+    /// A program has recovered after this long without failing, if enough requests were served since.
     private static let recoveryTime = Duration.seconds(10)
     private static let recoveryCount = 3
 
@@ -49,17 +53,19 @@ struct FailureStreak {
         let failing = slices.filter { share.isReached(failed: $0.failed, served: $0.served) }
         guard let period = Period(of: failing, reaching: threshold) else { return nil }
 
-        let silence = Self.now - period.end
-        let servedSince = slices.filter { $0.end > period.end }.map(\.served).reduce(0, +)
-        let hasRecovered = silence >= Self.recoveryTime && servedSince >= Self.recoveryCount
-        let hasGoneAway = silence > max(Self.minSilence, period.longestPause * 2)
-        guard !hasRecovered, !hasGoneAway else { return nil }
-
         let included = slices.filter { $0.end >= period.start }
         start = period.start
         failed = included.map(\.failed).reduce(0, +)
         served = included.map(\.served).reduce(0, +)
         guard share.isReached(failed: failed, served: served) else { return nil }
+
+        // If some requests were served all along, a few more do not show that the program has recovered.
+        let servedSince = slices.filter { $0.end > period.end }.map(\.served).reduce(0, +)
+        let servedDuring = served - servedSince
+        let silence = Self.now - period.end
+        let hasRecovered = silence >= Self.recoveryTime && servedSince >= servedDuring + Self.recoveryCount
+        let hasGoneAway = silence > max(Self.minSilence, period.longestPause * 2)
+        guard !hasRecovered, !hasGoneAway else { return nil }
     }
 
     private struct Period {

@@ -45,11 +45,12 @@ struct AlarmTracker {
     ///     its all-clear when it ends.
     ///   - now: The time of this check.
     mutating func due(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) -> [AlarmReport] {
-        updateEntries(alarms, unowned: unowned, at: now)
+        let reportedElsewhere = unowned + regrouped(into: alarms + unowned)
+        updateEntries(alarms, reportedElsewhere: reportedElsewhere, at: now)
         guard !entries.isEmpty, pacer.allowsMessage(at: now) else { return [] }
 
         let hidden = (alarms + unowned).flatMap(\.hiddenSubjects)
-        let muted = Set(hidden + unowned.map(\.subject))
+        let muted = Set(hidden + reportedElsewhere.map(\.subject))
         let unmuted = entries.filter { !muted.contains($0.key) }.values
 
         var dueAlarms: [AlarmReport.State: [Alarm]] = [:]
@@ -90,8 +91,16 @@ struct AlarmTracker {
         pacer.recordFailure(at: now)
     }
 
-    private mutating func updateEntries(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) {
-        for alarm in unowned {
+    /// Returns the earlier alarms that continue under another subject, because some of their `programs` still fail.
+    private func regrouped(into current: [Alarm]) -> [Alarm] {
+        let subjects = Set(current.map(\.subject))
+        let programs = Set(current.flatMap(\.programs))
+        let absent = entries.filter { !subjects.contains($0.key) }.map(\.value.alarm)
+        return absent.filter { !$0.programs.isDisjoint(with: programs) }
+    }
+
+    private mutating func updateEntries(_ alarms: [Alarm], reportedElsewhere: [Alarm], at now: Instant) {
+        for alarm in reportedElsewhere {
             entries[alarm.subject]?.lastSeen = now
         }
         for (position, alarm) in alarms.enumerated() {
