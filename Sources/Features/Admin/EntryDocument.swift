@@ -80,3 +80,8 @@ struct EntryDocument: Encodable {
         return items.allSatisfy { $0.members["id"] != nil && $0.members["state"] != nil }
     }
 }
+
+extension String {
+    /// Whether this names a field that `GET` returns for an app or a client, but that `PUT` cannot change.
+    package var isReadOnlyField: Bool { EntryDocument.Metadata.CodingKeys(rawValue: self) != nil }
+}

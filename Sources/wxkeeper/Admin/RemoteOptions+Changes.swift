@@ -1,3 +1,4 @@
+import Admin
 import Basics
 import CurlClient
 import KeeperConfiguration
@@ -28,6 +29,11 @@ extension RemoteOptions {
         onlyIf precondition: Precondition,
         isForced: Bool = false
     ) async throws -> CurlResponse {
+        // The node would ignore the field and report success.
+        if let field = settings.keys.first(where: \.isReadOnlyField) {
+            throw CommandError(.usage, AdminPhrase.readOnly(field: field))
+        }
+
         let query = Self.query(isForced: isForced)
         return try await change(
             "PUT",

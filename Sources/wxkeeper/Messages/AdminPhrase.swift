@@ -11,6 +11,10 @@ package enum AdminPhrase {
         )
     }
 
+    static func readOnly(field: String) -> Localized {
+        Localized(en: "nothing was changed: \(field) is read-only", zh: "未做任何修改：\(field) 是只读字段")
+    }
+
     package static let nothingToSet = Localized(
         en: "nothing to change: specify at least one option (see --help)",
         zh: "没有要修改的内容：请至少指定一个选项，见 --help"

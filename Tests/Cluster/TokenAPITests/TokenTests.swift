@@ -154,7 +154,7 @@ import WeChatAPI
             BadRequest("GET /tokens", 404, "did you mean /token"),
             BadRequest("GET /token/refresh", 405, "use POST"),
             BadRequest("GET /ticket?type=js", 400, "jsapi, wx_card"),
-            BadRequest("GET /ticket?type=agent_config", 404, "tickets"),
+            BadRequest("GET /ticket?type=agent_config", 404, "`wxkeeper app set wx1 --tickets"),
             BadRequest("\(sign)/p?next=a%2Fb", 400, "URL-encode"),
             BadRequest("\(sign)/p?id=1&from=timeline", 400, "URL-encode"),
             BadRequest("\(sign)/p?id=1&type=jsapi", 400, "URL-encode"),

@@ -40,7 +40,7 @@ extension Message {
         )
     }
 
-    package static func ticketNotConfigured(_ type: TicketType, app: String) -> Message {
+    package static func ticketNotConfigured(_ type: TicketType, app: AppID) -> Message {
         let name = type.rawValue
         return Message(
             code: "ticket-not-configured",
@@ -91,7 +91,7 @@ extension Message {
         advice: Localized(en: "rename that parameter", zh: "请给该参数换个名字")
     )
 
-    package static func domainNotAllowed(host: String, app: String) -> Message {
+    package static func domainNotAllowed(host: String, app: AppID) -> Message {
         Message(
             code: "domain-not-allowed",
             severity: .warning,
@@ -100,7 +100,7 @@ extension Message {
                 zh: "\(host) 不在 \(app) 的 js-domains 中"
             ),
             advice: Localized(en: "add it if the site is yours", zh: "如果是自己的域名，请添加进去")
-                + .howToChange(app: app, option: "--js-domains")
+                + .howToChange(app: "\(app)", option: "--js-domains")
         )
     }
 

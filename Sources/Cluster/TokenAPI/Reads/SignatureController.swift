@@ -63,7 +63,7 @@ struct SignatureController: Sendable {
         if app.jsDomains.isEmpty { return page }
 
         guard app.jsDomains.contains(parts.hosts) else {
-            throw APIError(.forbidden, .domainNotAllowed(host: parts.hosts, app: app.label))
+            throw APIError(.forbidden, .domainNotAllowed(host: parts.hosts, app: app.id))
         }
         guard !smugglesAnotherPage(ascii) else { throw APIError(.forbidden, .urlSmuggled) }
         return page

@@ -143,7 +143,7 @@ extension App {
             throw APIError(.badRequest, .unknownTicketType(known: known))
         }
         try requireToken()
-        guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotConfigured(type, app: label)) }
+        guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotConfigured(type, app: id)) }
         return type
     }
 }

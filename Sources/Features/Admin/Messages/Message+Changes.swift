@@ -52,8 +52,11 @@ extension Message {
                 )
             case .client:
                 Localized(
-                    en: "edit the file and reload every node, or revoke the client and add it under a different id",
-                    zh: "请修改配置文件，再重新加载所有节点；也可以吊销它，换一个 id 重新添加"
+                    en: """
+                        edit the file and reload every node. Or add another client with `wxkeeper client add`, switch \
+                        to its key, and then revoke this one
+                        """,
+                    zh: "请修改配置文件，再重新加载所有节点；也可以先用 `wxkeeper client add` 另建一个客户端，换用新密钥后再吊销它"
                 )
             }
         return Message(
