@@ -21,12 +21,9 @@ format: ## Format the Swift sources in place
 fuzz: ## Fuzz each parser of outside input for a minute
 	deploy/scripts/fuzz.sh
 
-bench: ## Measure CPU per request, and check the limits on latency and memory; needs a quiet machine
-	deploy/scripts/install.sh wrk nginx libnginx-mod-http-echo
-	status=0; \
-	deploy/benchmark.sh || status=1; \
-	deploy/test.sh --release benchmarks || status=1; \
-	exit $$status
+bench: ## Measure CPU, latency, takeovers, pushes and memory; needs a quiet machine
+	deploy/scripts/install.sh wrk nginx libnginx-mod-http-echo python3-cryptography
+	deploy/benchmark/run.py $(OPTIONS)
 
 package: ## Build a .deb and a .tar.gz in .build/packages
 	deploy/scripts/package.sh

@@ -10,10 +10,10 @@
 #   storm        One minute of every load under random faults.
 #   sdks         Programs in other languages and a browser against a cluster. Installs them first.
 #   lint         The linters for Swift, the scripts and the deployment files. Installs them first.
-#   benchmarks   Limits on time, CPU and memory. Needs wrk, a release build and a quiet machine.
+#   costs        Bounds on time, CPU and memory, also under hostile input. Needs a release build and a quiet machine.
 #
 #   standard     The first five.
-#   all          All but the benchmarks.
+#   all          All but costs.
 #
 # The groups run one at a time, because CPU-bound tests would starve those that wait for a server.
 set -uo pipefail
@@ -29,7 +29,7 @@ cluster='^ClusterTests\.'
 callbacks='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests|IsolationTests|LabTests/demo)'
 storm='^ClusterTests\.StormTests'
 sdks='^SDKTests\.'
-benchmarks='(Scale|Speed|Cost)Tests/'
+costs='(Scale|Speed|Cost)Tests/'
 
 logs=.build/test-logs
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
@@ -37,16 +37,16 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
 run_group() {
     case $1 in
     computing) run_tests --filter "$computing" ;;
-    modules) run_tests --skip "$computing" --skip "$cluster" --skip "$sdks" --skip "$benchmarks" ;;
-    cluster) run_tests --filter "$cluster" --skip "$callbacks" --skip "$storm" --skip "$benchmarks" ;;
-    callbacks) run_tests --filter "$callbacks" --skip "$benchmarks" ;;
+    modules) run_tests --skip "$computing" --skip "$cluster" --skip "$sdks" --skip "$costs" ;;
+    cluster) run_tests --filter "$cluster" --skip "$callbacks" --skip "$storm" --skip "$costs" ;;
+    callbacks) run_tests --filter "$callbacks" --skip "$costs" ;;
     storm) run_tests --filter "$storm" ;;
     sdks)
         export WXKEEPER_SDKS=${WXKEEPER_SDKS:-$PWD/.build/sdks}
         deploy/scripts/install-sdks.sh "$WXKEEPER_SDKS" && run_tests --filter "$sdks"
         ;;
     lint) swift format lint --strict --recursive Package.swift Sources Tests deploy && deploy/scripts/lint-deployment.sh ;;
-    benchmarks) WXKEEPER_BENCHMARK=1 run_tests --no-parallel --filter "$benchmarks" ;;
+    costs) deploy/scripts/install.sh wrk && WXKEEPER_COSTS=1 run_tests --no-parallel --filter "$costs" ;;
     esac
 }
 
@@ -96,10 +96,10 @@ for name in "${@:-standard}"; do
         groups+=("${standard_groups[@]}")
     elif [[ $name == all ]]; then
         groups+=("${all_groups[@]}")
-    elif printf '%s\n' "${all_groups[@]}" benchmarks | grep --line-regexp --fixed-strings -- "$name" >/dev/null; then
+    elif printf '%s\n' "${all_groups[@]}" costs | grep --line-regexp --fixed-strings -- "$name" >/dev/null; then
         groups+=("$name")
     else
-        echo "unknown group $name: use ${all_groups[*]} benchmarks standard or all" >&2
+        echo "unknown group $name: use ${all_groups[*]} costs standard or all" >&2
         exit 64
     fi
 done

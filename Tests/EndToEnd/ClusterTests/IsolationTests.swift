@@ -114,7 +114,7 @@ private final class HangingSubscriber: Sendable {
 
     // MARK: CPU
 
-    @Suite(.enabled(if: isBenchmarkRun)) struct CostTests {
+    @Suite(.enabled(if: isCostRun)) struct CostTests {
         @Test func lineFeedsDoNotMakeAForgedPushMoreExpensive() async throws {
             try await IsolationTests().withPullSubscriber { cluster, _ in
                 let node = cluster.nodes[0]

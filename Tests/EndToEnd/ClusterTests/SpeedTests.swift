@@ -2,10 +2,8 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Response time benchmarks.
-///
-/// Run them with `make bench`, which uses a release build.
-@Suite(.serialized, .enabled(if: isBenchmarkRun)) struct SpeedTests {
+/// Checks the deadlines that operators and WeChat rely on.
+@Suite(.serialized, .enabled(if: isCostRun)) struct SpeedTests {
     @Test func everyNodeServesATokenWithinFiveSecondsOfCorrectingTheAppSecret() async throws {
         try await withCluster {
             $0.startsNodes = false

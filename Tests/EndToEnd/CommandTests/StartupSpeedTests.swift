@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: isBenchmarkRun)) struct StartupSpeedTests {
+@Suite(.enabled(if: isCostRun)) struct StartupSpeedTests {
     @Test func theFirstTokenTakesLessThanThreeSeconds() async throws {
         try await Machine.with { machine in
             try machine.configure()

@@ -8,9 +8,9 @@ package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != 
 
 /// Whether to run the suites that check time, CPU or memory usage.
 ///
-/// Set `WXKEEPER_BENCHMARK` to enable them.
-/// `make bench` selects them by name, so their names must end in `ScaleTests`, `SpeedTests` or `CostTests`.
-package let isBenchmarkRun = ProcessInfo.processInfo.environment["WXKEEPER_BENCHMARK"] != nil
+/// Set `WXKEEPER_COSTS` to enable them.
+/// The `costs` group selects them by name, which must end in `ScaleTests`, `SpeedTests` or `CostTests`.
+package let isCostRun = ProcessInfo.processInfo.environment["WXKEEPER_COSTS"] != nil
 
 /// Whether nginx is installed.
 package let hasNginx = (try? Program.find("nginx")) != nil

@@ -4,7 +4,7 @@ extension Reader {
     /// Variables that the commands and the tests read directly.
     private static let otherVariables = [
         "WXKEEPER_URL", "WXKEEPER_KEY", "WXKEEPER_LANG", "WXKEEPER_STRICT", "WXKEEPER_LONG", "WXKEEPER_SDKS",
-        "WXKEEPER_BENCHMARK", "WXKEEPER_PROGRAM",
+        "WXKEEPER_COSTS", "WXKEEPER_PROGRAM",
     ]
 
     /// Returns the value of an environment variable, and marks its name as known.

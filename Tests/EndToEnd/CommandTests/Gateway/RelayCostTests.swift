@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Checks that combining marks in a response don't cause excessive CPU usage.
-@Suite(.serialized, .enabled(if: isBenchmarkRun)) struct RelayCostTests {
+@Suite(.serialized, .enabled(if: isCostRun)) struct RelayCostTests {
     @Test func combiningMarksInADownloadUseLittleCPU() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("get", #"{"a\#(hostileMarks)":1}"#)

@@ -1,5 +1,5 @@
--- The script for wrk that deploy/benchmark.sh runs. It sends one request repeatedly, with the headers of an SDK
--- and a new traceparent each time, and prints the server's CPU time per response. It fails if any request fails.
+-- The script for wrk that speed.py runs. It sends one request repeatedly, with the headers of an SDK and a new
+-- traceparent each time, and prints the server's CPU time per response and the latency. It fails if any request fails.
 --
 -- The environment describes the request: TARGET, BODY (empty for a GET), HEADER (one more, or empty) and EXPECTED
 -- (text that only a successful response contains). SERVER_PID is the process to measure.
@@ -9,7 +9,7 @@ local body = os.getenv("BODY")
 local header = os.getenv("HEADER")
 local expected = os.getenv("EXPECTED")
 
--- Opening the connections, with their TLS handshakes, is not part of the measurement.
+-- Opening the connections does not count towards the CPU time.
 local warm_up_microseconds = 250000
 
 local ffi = require("ffi")
@@ -40,7 +40,7 @@ end
 -- The code below runs in wrk's one worker thread. `done` reads these three global variables from there.
 
 cpu_time_after_warm_up = nil
-answers_after_warm_up = 0
+responses_after_warm_up = 0
 first_failure = nil
 
 local warm_up_end = wall_time() + warm_up_microseconds
@@ -81,7 +81,7 @@ function response(status, _, answer)
     end
 
     if cpu_time_after_warm_up then
-        answers_after_warm_up = answers_after_warm_up + 1
+        responses_after_warm_up = responses_after_warm_up + 1
     elseif wall_time() >= warm_up_end then
         cpu_time_after_warm_up = server_cpu_time()
     end
@@ -100,10 +100,10 @@ local function fail(reason)
     os.exit(1)
 end
 
-function done(summary)
+function done(summary, latency)
     local failure = worker:get("first_failure")
     if failure then
-        fail("a request failed: " .. failure)
+        fail("wrong response: " .. failure)
     end
     for kind, count in pairs(summary.errors) do
         if count > 0 then
@@ -111,10 +111,15 @@ function done(summary)
         end
     end
 
-    local answers = worker:get("answers_after_warm_up")
-    if answers == 0 then
+    local responses = worker:get("responses_after_warm_up")
+    if responses == 0 then
         fail("no request was answered")
     end
     local cpu_time = server_cpu_time() - worker:get("cpu_time_after_warm_up")
-    print("microseconds " .. cpu_time / answers)
+    print(string.format(
+        '{"cpu_microseconds": %f, "p50_milliseconds": %f, "p99_milliseconds": %f}',
+        cpu_time / responses,
+        latency:percentile(50) / 1000,
+        latency:percentile(99) / 1000
+    ))
 end

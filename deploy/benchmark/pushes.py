@@ -1,0 +1,98 @@
+"""Measures how fast a node with Redis accepts WeChat's encrypted pushes."""
+
+import base64
+import hashlib
+import itertools
+import os
+import time
+
+from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
+
+import batch
+from report import Aim, Row, Table
+from servers import APPID, Sandbox, make_app
+
+TOKEN = "benchmark"
+KEY = os.urandom(32)
+NONCE = "1"
+STEADY_RATE = 500
+RATE_AIM = Aim(2000, is_minimum=True)
+CONTENTS = ["1", "我的订单到哪里了？", "Where is my order?", "收到的商品和图片不一样，请帮我处理一下。" * 10]
+
+message_ids = itertools.count(24567890123456789)
+
+
+def measure(programs, seconds):
+    p50 = Row(f"time to a reply at {STEADY_RATE}/s, p50", "ms")
+    p99 = Row(f"time to a reply at {STEADY_RATE}/s, p99", "ms", aim=Aim(10))
+    replied = Row("maximum rate, with a reply", "/s", aim=RATE_AIM)
+    stored = Row("maximum rate, only stored", "/s", aim=RATE_AIM)
+
+    count = STEADY_RATE * seconds
+    for name, program in programs.items():
+        with Sandbox() as sandbox:
+            node = start_node(sandbox, program)
+            # Warm up, so that the node has its connections to the subscriber.
+            batch.send(node, make_pushes(STEADY_RATE, "text"), "<Encrypt>")
+
+            steady = batch.send(node, make_pushes(count, "text"), "<Encrypt>", STEADY_RATE)
+            p50.figures[name] = steady.milliseconds(percentile=50)
+            p99.figures[name] = steady.milliseconds(percentile=99)
+            replied.figures[name] = batch.send(node, make_pushes(2 * count, "text"), "<Encrypt>").per_second
+            stored.figures[name] = batch.send(node, make_pushes(2 * count, "image"), "success").per_second
+    return Table("Pushes", [p50, p99, replied, stored])
+
+
+def start_node(sandbox, program):
+    """Texts go to a subscriber that replies at once, and images to a pull subscriber that never polls."""
+    bot = sandbox.start_nginx(f"return 200 '{make_reply()}';")
+    callback = {
+        "token": {"value": TOKEN},
+        "aes-key": {"value": base64.b64encode(KEY).decode().rstrip("=")},
+        "subscribers": [
+            {"id": "bot", "url": bot.url, "replies": True, "types": ["text"]},
+            {"id": "absent", "client": "reader", "types": ["image"]},
+        ],
+    }
+    return sandbox.start_node(program, sandbox.start_wechat(), [make_app(callback=callback)], sandbox.start_redis())
+
+
+def make_pushes(count, kind):
+    pushes = []
+    for _ in range(count):
+        text, timestamp, signature = encrypt(make_message(kind))
+        target = f"/callback/{APPID}?timestamp={timestamp}&nonce={NONCE}&msg_signature={signature}"
+        body = f"<xml><Encrypt><![CDATA[{text}]]></Encrypt></xml>"
+        pushes.append(f"POST {target} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n{body}")
+    return pushes
+
+
+def make_reply():
+    text, timestamp, signature = encrypt(make_message("text"))
+    return (
+        f"<xml><Encrypt>{text}</Encrypt><MsgSignature>{signature}</MsgSignature>"
+        f"<TimeStamp>{timestamp}</TimeStamp><Nonce>{NONCE}</Nonce></xml>"
+    )
+
+
+def make_message(kind):
+    message_id = next(message_ids)
+    content = CONTENTS[message_id % len(CONTENTS)]
+    return (
+        "<xml><ToUserName><![CDATA[gh_97417a04a28d]]></ToUserName>"
+        "<FromUserName><![CDATA[o9AgO5Kd5ggOC-bXrbNODIiE3bGY]]></FromUserName><CreateTime>1800000000</CreateTime>"
+        f"<MsgType><![CDATA[{kind}]]></MsgType><Content><![CDATA[{content}]]></Content>"
+        f"<MsgId>{message_id}</MsgId></xml>"
+    ).encode()
+
+
+def encrypt(message):
+    """Returns the ciphertext, a timestamp and their signature, as in WeChat's safe mode."""
+    plain = os.urandom(16) + len(message).to_bytes(4, "big") + message + APPID.encode()
+    padding = 32 - len(plain) % 32
+    encryptor = Cipher(algorithms.AES(KEY), modes.CBC(KEY[:16])).encryptor()
+    text = base64.b64encode(encryptor.update(plain + bytes([padding]) * padding)).decode()
+
+    timestamp = str(int(time.time()))
+    signed = "".join(sorted([TOKEN, timestamp, NONCE, text]))
+    return text, timestamp, hashlib.sha1(signed.encode()).hexdigest()

@@ -1,0 +1,119 @@
+"""Measures the CPU time and latency of reads and gateway calls with wrk, beside nginx."""
+
+import json
+import os
+import subprocess
+from dataclasses import dataclass, replace
+from pathlib import Path
+from statistics import mean, median
+
+from report import Aim, Row, Table, quantity
+from servers import APPID, CALL_RESPONSE, CALLER_KEY, READER_KEY, TOKEN_PREFIX, Failure, Sandbox, make_app, pinned
+
+SERVER_CPU = min(os.sched_getaffinity(0))
+LOAD_CPU = max(os.sched_getaffinity(0))
+SCRIPT = Path(__file__).with_name("load.lua")
+
+# nginx does the least that any server could do in our place.
+REFERENCE_UPSTREAM = "upstream wechat { server 127.0.0.1:%d; keepalive 256; keepalive_requests 1000000000; }"
+REFERENCE_LOCATIONS = """
+location = /token { return 200 '{"appid":"%(appid)s","access_token":"%(token)s","expires_in":7200}'; }
+location = /cgi-bin/token { return 200 '{"access_token":"%(token)s","expires_in":7200}'; }
+location / { proxy_pass http://wechat; proxy_http_version 1.1; proxy_set_header Connection ""; }
+""" % {"appid": APPID, "token": TOKEN_PREFIX + "0" * 32}
+
+
+@dataclass
+class Load:
+    """A request to send repeatedly. PASS in the target stands for a pass, and responses must contain `expected`."""
+
+    target: str
+    expected: str
+    header: str = ""
+    body: str = ""
+    connections: int = 32
+
+
+LOGIN = f"/cgi-bin/token?grant_type=client_credential&appid={APPID}&secret="
+MESSAGE = '{"touser":"o0123456789abcdefghijklmnopq","msgtype":"text","text":{"content":"Your order has shipped."}}'
+
+READ = Load(f"/token?appid={APPID}", TOKEN_PREFIX, header=f"Authorization: Bearer {READER_KEY}")
+READ_AND_CLOSE = Load(LOGIN + READER_KEY, TOKEN_PREFIX, header="Connection: close")
+CALL = Load("/cgi-bin/message/custom/send?access_token=PASS", CALL_RESPONSE, body=MESSAGE)
+SLOW_CALL = Load("/cgi-bin/message/template/send?access_token=PASS", CALL_RESPONSE, body=MESSAGE, connections=192)
+
+CPU_ROWS = [
+    ("read, keep-alive", READ, Aim(2.5)),
+    ("read, new connection", READ_AND_CLOSE, Aim(4)),
+    ("gateway call, instant upstream", CALL, Aim(8)),
+    ("gateway call, slow upstream", SLOW_CALL, Aim(9)),
+]
+LATENCY_ROWS = [
+    ("read, one at a time", replace(READ, connections=1)),
+    ("read, 32 at a time", READ),
+    ("gateway call, one at a time", replace(CALL, connections=1)),
+]
+
+
+def measure_cpu(programs, seconds):
+    rows = []
+    for title, load, aim in CPU_ROWS:
+        rounds = take_turns(programs, load, seconds)
+        times = summarize(rounds, "cpu_microseconds", mean)
+        ratios = {name: time / times["nginx"] for name, time in times.items()}
+        notes = {name: quantity(time, "µs") for name, time in times.items()}
+        rows.append(Row(title, "×", ratios, aim, notes))
+    return Table("CPU per request, × nginx", rows)
+
+
+def measure_latency(programs, seconds):
+    rows = []
+    for title, load in LATENCY_ROWS:
+        rounds = take_turns(programs, load, seconds)
+        rows.append(Row(f"{title}, p50", "ms", summarize(rounds, "p50_milliseconds", median)))
+        rows.append(Row(f"{title}, p99", "ms", summarize(rounds, "p99_milliseconds", median)))
+    return Table("Latency", rows)
+
+
+def take_turns(programs, load, seconds):
+    """Returns each server's results. A machine's speed drifts, so the servers take turns of one second."""
+    with Sandbox() as sandbox:
+        wechat = sandbox.start_wechat(LOAD_CPU)
+        servers = {}
+        for name, program in programs.items():
+            servers[name] = sandbox.start_node(program, wechat, [make_app()], cpu=SERVER_CPU)
+        servers["nginx"] = sandbox.start_nginx(REFERENCE_LOCATIONS, REFERENCE_UPSTREAM % wechat.port, SERVER_CPU)
+
+        rounds = {name: [] for name in servers}
+        for _ in range(seconds):
+            for name, server in servers.items():
+                rounds[name].append(run_wrk(name, server, load))
+        return rounds
+
+
+def summarize(rounds, field, average):
+    return {name: average(result[field] for result in results) for name, results in rounds.items()}
+
+
+def run_wrk(name, server, load):
+    """Sends the load for one second, and returns what load.lua has measured."""
+    variables = {
+        "TARGET": load.target.replace("PASS", fetch_pass(name, server)),
+        "HEADER": load.header,
+        "BODY": load.body,
+        "EXPECTED": load.expected,
+        "SERVER_PID": str(server.process.pid),
+    }
+    command = ["wrk", "--threads=1", "--duration=1", f"--connections={load.connections}", "-s", SCRIPT, server.url]
+    wrk = subprocess.run(pinned(command, LOAD_CPU), env=os.environ | variables, capture_output=True, text=True)
+    if wrk.returncode != 0:
+        path = load.target.partition("?")[0]
+        raise Failure(f"{name}, {path}: {wrk.stderr.strip()}")
+    return json.loads(wrk.stdout.splitlines()[-1])
+
+
+def fetch_pass(name, server):
+    response = server.get(LOGIN + CALLER_KEY)
+    if '"access_token"' not in response:
+        raise Failure(f"{name}, /cgi-bin/token: wrong response: {response}")
+    return json.loads(response)["access_token"]
