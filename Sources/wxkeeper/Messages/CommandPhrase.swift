@@ -84,10 +84,10 @@ package enum CommandPhrase {
         zh: "--event-loops 的取值范围是 1 到 64"
     )
 
-    package static func tooFewDescriptors(_ limit: Int) -> Localized {
+    package static func tooFewDescriptors(_ limit: Int, minimum: Int) -> Localized {
         Localized(
-            en: "the open file limit is \(limit), which is too low to start a node; raise `ulimit -n` to 65536",
-            zh: "最多只能打开 \(limit) 个文件，节点无法启动；请把 `ulimit -n` 调到 65536"
+            en: "the open file limit is \(limit), but a node needs at least \(minimum); raise `ulimit -n` to 65536",
+            zh: "最多只能打开 \(limit) 个文件，而节点至少需要 \(minimum) 个；请把 `ulimit -n` 调到 65536"
         )
     }
 

@@ -56,7 +56,7 @@ import WeChatSimulator
                 ("mkdir -p s/secret; WXKEEPER_STATE=s \(other)", "s/secret"),
                 ("mkdir k; echo >k/admin.key; WXKEEPER_STATE=k \(other)", "k/admin.key"),
                 ("mkdir r; echo >r/registry; WXKEEPER_STATE=r \(other)", "r/registry"),
-                ("prlimit --nofile=20", "open file limit"),
+                ("prlimit --nofile=1023", "open file limit"),
             ] {
                 let result = try await machine.run("\(command) \(check)")
                 #expect(result.terminationStatus == .exited(78), "\(command)")
