@@ -39,6 +39,8 @@ import Synchronization
     private let awaited = Epoll(capacity: maxSocketsPerRound)
     /// All of libcurl's sockets, watched only for being closed by the server.
     private let connections: Epoll
+    /// The sockets that libcurl only wants to read from, and their transfers.
+    private let readers = Mutex<[CInt: EasyHandle.ID]>([:])
     private let changedTransfers = Mutex<Set<EasyHandle.ID>>([])
 
     /// - Parameter maxConnections: The maximum number of connections, including idle ones.
@@ -50,8 +52,9 @@ import Synchronization
         awaited.watch(wakeUp, for: .readable)
 
         // SAFETY: The pointer to this object is not retained, but `deinit` removes the callback.
-        let onSocket: curl_socket_callback = { _, socket, interest, context, _ in
-            unsafe Unmanaged<CurlThread>.fromOpaque(context!).takeUnretainedValue().watch(socket, for: interest)
+        let onSocket: curl_socket_callback = { handle, socket, interest, context, _ in
+            let thread = unsafe Unmanaged<CurlThread>.fromOpaque(context!).takeUnretainedValue()
+            thread.watch(socket, of: Int(bitPattern: handle), for: interest)
             return 0
         }
         unsafe ccurl_multi_set_socket_callback(multi, onSocket, Unmanaged.passUnretained(self).toOpaque())
@@ -149,7 +152,8 @@ import Synchronization
         unsafe curl_multi_socket_action(multi, CURL_SOCKET_TIMEOUT, 0, &runningCount)
     }
 
-    private func watch(_ socket: CInt, for interest: CInt) {
+    private func watch(_ socket: CInt, of id: EasyHandle.ID, for interest: CInt) {
+        readers.withLock { $0[socket] = interest == CURL_POLL_IN ? id : nil }
         switch interest {
         case CURL_POLL_IN: awaited.watch(socket, for: .readable)
         case CURL_POLL_OUT: awaited.watch(socket, for: .writable)
@@ -220,6 +224,26 @@ import Synchronization
         // SAFETY: The message is copied immediately, because removing its handle frees it.
         guard let message = unsafe curl_multi_info_read(multi, &remainingCount)?.pointee else { return nil }
         return unsafe Completion(id: Int(bitPattern: message.easy_handle), code: message.data.result)
+    }
+
+    // MARK: Paused downloads
+
+    /// Ignores a transfer's incoming data until `resumeReading` is called.
+    ///
+    /// libcurl 8.5 (Ubuntu 24.04) keeps waiting on the socket of a paused download but does not read from it, which
+    /// would make this thread spin.
+    func suspendReading(for id: EasyHandle.ID) {
+        guard let socket = socket(readBy: id) else { return }
+        awaited.remove(socket)
+    }
+
+    func resumeReading(for id: EasyHandle.ID) {
+        guard let socket = socket(readBy: id) else { return }
+        awaited.watch(socket, for: .readable)
+    }
+
+    private func socket(readBy id: EasyHandle.ID) -> CInt? {
+        readers.withLock { readers in readers.first { $0.value == id }?.key }
     }
 
     // MARK: Keep-alive connections

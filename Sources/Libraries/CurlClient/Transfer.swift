@@ -175,6 +175,7 @@ final class Transfer: @unchecked Sendable {
         isPaused = false
         noteProgress()
 
+        thread.resumeReading(for: id)
         let code = handle.unpause()
         if code != CURLE_OK {
             finish(code)
@@ -215,6 +216,10 @@ final class Transfer: @unchecked Sendable {
 
         if now >= hardDeadline {
             finish(CURLE_OPERATION_TIMEDOUT)
+        }
+
+        if isPaused, isBufferFull {
+            thread.suspendReading(for: id)
         }
 
         if let waiter, hasReached(waiter.milestone) {

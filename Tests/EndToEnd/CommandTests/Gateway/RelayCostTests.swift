@@ -1,8 +1,21 @@
 import TestSupport
 import Testing
 
-/// Checks that combining marks in a response don't cause excessive CPU usage.
+/// Checks that hostile responses and slow callers don't cause excessive CPU usage.
 @Suite(.serialized, .enabled(if: isCostRun)) struct RelayCostTests {
+    /// Only libcurl 8.5 is known to need our help with this.
+    @Test func aPausedDownloadUsesLittleCPU() async throws {
+        try await Relay.with { relay in
+            try relay.wechat.stub("get", String(repeating: "a", count: 4 << 20) + "end")
+            let before = try await relay.cpuSeconds()
+
+            let lastBytes = try await relay.call("get", "| (sleep 5; tail -c 3)")
+
+            #expect(lastBytes == "end")
+            #expect(try await relay.cpuSeconds() - before < 1)
+        }
+    }
+
     @Test func combiningMarksInADownloadUseLittleCPU() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("get", #"{"a\#(hostileMarks)":1}"#)
