@@ -599,7 +599,7 @@ let package = Package(
         ),
         .testTarget(
             name: "SDKTests",
-            dependencies: ["KeeperCore", "TestSupport", "WeChatSimulator"],
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "TestSupport", "WeChatSimulator"],
             path: "Tests/EndToEnd/SDKTests",
             exclude: ["Programs"],
             swiftSettings: settings

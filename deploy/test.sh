@@ -5,7 +5,7 @@
 #   deploy/test.sh [--all] [--long] [--release] [GROUP...]
 #
 #   --all       Also test nginx, the SDKs and the console, run the linters, and treat warnings as errors. This installs
-#               nginx, Java, Go, Node, PHP and a browser.
+#               nginx, Java, Go, Node, PHP, Prometheus and a browser.
 #   --long      Also run the slow tests, which take about an hour.
 #   --release   Run the clusters with an optimized wxkeeper, which takes another build.
 #   GROUP       Run only these groups; see deploy/scripts/run-tests.sh.

@@ -207,6 +207,15 @@ groups:
             A removed key stays valid as long as any node lists it. The console shows the node and the client.
           runbook: docs/reference/operating.md#alarms
 
+      - alert: WxkeeperRegistry
+        expr: wxkeeper_alarms{kind="registry"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The node at {{ $labels.instance }} cannot save or apply a change to an app or a client'
+          description: The console shows the cause and what to do.
+          runbook: docs/reference/operating.md#alarms
+
       - alert: WxkeeperReloadFailed
         expr: wxkeeper_alarms{kind="reload-failed"} > 0
         labels: { severity: critical }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs what SDKTests needs: Java, Go, Node, PHP, nginx and a browser from the distribution, and a Python environment
-# with the SDKs, schemathesis and Playwright in FOLDER. Run the tests with WXKEEPER_SDKS=FOLDER.
+# Installs what SDKTests needs: Java, Go, Node, PHP, nginx, Prometheus and a browser from the distribution, and a Python
+# environment with the SDKs, schemathesis and Playwright in FOLDER. Run the tests with WXKEEPER_SDKS=FOLDER.
 set -euo pipefail
 folder=$(realpath --canonicalize-missing "${1:?usage: deploy/scripts/install-sdks.sh FOLDER}")
 cd "$(dirname "$0")/../.."
@@ -25,3 +25,4 @@ if ! cmp --silent "$requirements" "$folder/requirements.txt"; then
     cp "$requirements" "$folder/requirements.txt"
 fi
 wait "$apt_job"
+deploy/scripts/install-prometheus.sh

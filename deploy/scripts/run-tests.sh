@@ -8,7 +8,7 @@
 #   cluster      Clusters of real processes, and the drills.
 #   callbacks    Clusters that deliver callbacks, and the demo.
 #   storm        One minute of every load under random faults.
-#   sdks         Programs in other languages and a browser against a cluster. Installs them first.
+#   sdks         Programs in other languages, a browser and Prometheus against a cluster. Installs them first.
 #   lint         The linters for Swift, the scripts and the deployment files. Installs them first.
 #   costs        Bounds on time, CPU and memory, also under hostile input. Needs a release build and a quiet machine.
 #
