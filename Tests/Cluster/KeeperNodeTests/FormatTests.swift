@@ -64,10 +64,22 @@ import Testing
         #"{"stepDown": {"client": "ops"}}"#,
         #"{"inventory": {}}"#,
         #"{"inventoryDigest": {}}"#,
+        #"{"outcomes": {}}"#,
+        """
+        {"catchUp": {"_0": {"author": "ops", "changedAt": 1, "name": {"item": {"_0": {"app": {"_0": "wx1"}}}},
+          "version": {"counter": 1000, "id": 7}}}}
+        """,
     ])
     func `the peer request format is stable`(operation: String) throws {
         let request = #"{"nonce": 1, "operation": \#(operation), "recipient": 2, "time": {"nanoseconds": 3}}"#
         try expectRoundTrip(of: PeerRequest.self, request)
+    }
+
+    @Test func `the labels for encrypting peer messages are stable`() throws {
+        let request = #"{"nonce": 1, "operation": {"inventory": {}}, "recipient": 2, "time": {"nanoseconds": 3}}"#
+        #expect(PeerRequest.purpose(in: "prod") == "peers prod")
+        #expect(PeerRequest.context == "request")
+        #expect(try decode(PeerRequest.self, request).replyContext == "reply 1")
     }
 
     @Test(arguments: [
@@ -86,6 +98,13 @@ import Testing
         #"{"stepDown": {"_0": {"timedOut": {}}}}"#,
         #"{"wrongTime": {"now": {"nanoseconds": 1}}}"#,
         #"{"wrongRecipient": {}}"#,
+        #"{"caughtUp": {"_0": true}}"#,
+        """
+        {"outcomes": {"_0": {"rows": [
+          {"app": "wx1", "countsUserErrors": false, "kind": "call", "program": {"client": {"id": "shop"}}},
+          {"causeVotes": 0, "slices": [
+            {"end": {"nanoseconds": 2}, "failed": 0, "served": 3, "start": {"nanoseconds": 1}, "wait": \(second)}]}]}}}
+        """,
     ])
     func `the peer response format is stable`(reply: String) throws {
         try expectRoundTrip(of: PeerRequest.Reply.self, reply)
