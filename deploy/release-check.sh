@@ -8,11 +8,11 @@
 #   modules          5 *        These four run the groups of run-tests.sh, with their long tests and the release build.
 #   cluster         27
 #   callbacks       22
-#   sdks             8 *
-#   costs            3 *        Hostile input and floods must not use up the CPU or the memory.
+#   sdks             8 *        Includes the alert rules, which must fire in a real Prometheus.
+#   costs            3 *        Bounds on the time and memory that hostile input and floods take. Run it on its own.
 #   worlds           3 *        10,000 simulated worlds of each kind.
-#   drills           5          Every drill, behind HAProxy.
-#   drills-nginx     5          Every drill, behind nginx and over TLS.
+#   drills           6          Every drill, behind HAProxy.
+#   drills-nginx     6          Every drill, behind nginx and over TLS.
 #   storm            6          Five minutes of random faults, with a new seed each time.
 #   storm-sentinel   6
 #   storm-cluster    6          The same on Redis Cluster.
@@ -122,7 +122,8 @@ print_summary() {
         sed --quiet --regexp-extended 's/^[^ ]+ +(Test .* skipped(\.$|: ))/    \1/p' "$logs/$step.log"
     done
     passed=$(cat "$logs"/*.result | grep --count "^ok $commit ")
-    printf '\n%d of %d steps have passed on commit %s. The logs are in %s.\n' "$passed" ${#all_steps[@]} "$commit" "$logs"
+    printf '\n%d of %d steps have passed on commit %s. The logs are in %s.\n' \
+        "$passed" ${#all_steps[@]} "$commit" "$logs"
 }
 
 commit=$(git rev-parse --short=12 HEAD) || exit

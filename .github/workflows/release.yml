@@ -57,21 +57,8 @@ jobs:
       - name: Collect the files
         run: |
           mkdir dist
-          cp "$RUNNER_TEMP"/artifacts/packages/*.{deb,tar.gz} dist/
+          cp "$RUNNER_TEMP"/artifacts/packages/*.{deb,tar.gz,cdx.json} dist/
           docker save "wxkeeper:$VERSION" | gzip >"dist/wxkeeper-$VERSION-image-$ARCHITECTURE.tar.gz"
-
-      - name: Write the SBOM
-        uses: anchore/sbom-action@v0
-        env:
-          # Without these, the SBOM is named after the folder.
-          SYFT_SOURCE_NAME: wxkeeper
-          SYFT_SOURCE_VERSION: ${{ env.VERSION }}
-        with:
-          path: ${{ runner.temp }}/artifacts/components
-          format: spdx-json
-          output-file: dist/wxkeeper-${{ env.VERSION }}-${{ matrix.architecture }}.spdx.json
-          upload-artifact: false
-          upload-release-assets: false
 
       - uses: actions/upload-artifact@v7
         with:
@@ -115,4 +102,8 @@ jobs:
 
       - name: Draft the release
         run: |
-          gh release create "$GITHUB_REF_NAME" dist/* --repo "$GITHUB_REPOSITORY" --draft --verify-tag --generate-notes
+          options=(--repo "$GITHUB_REPOSITORY" --draft --verify-tag --generate-notes)
+          if [[ $GITHUB_REF_NAME == *-* ]]; then
+            options+=(--prerelease)
+          fi
+          gh release create "$GITHUB_REF_NAME" dist/* "${options[@]}"

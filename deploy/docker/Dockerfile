@@ -14,13 +14,11 @@ COPY . .
 ARG WXKEEPER_COMMIT
 RUN deploy/scripts/package.sh \
     && deploy/scripts/image-tree.sh .build/packages/wxkeeper_*.deb /tree \
-    && deploy/scripts/list-components.sh /tree/usr/bin/wxkeeper /components \
     && mkdir /state
 
 # The other release artifacts: `docker build --target artifacts --output FOLDER`.
 FROM scratch AS artifacts
 COPY --from=build /source/.build/packages /packages
-COPY --from=build /components /components
 
 FROM scratch
 COPY --from=build /tree /

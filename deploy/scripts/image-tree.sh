@@ -9,9 +9,10 @@ tree=$2
 mkdir -p "$tree"/{etc/ssl/certs,etc/wxkeeper,usr/lib/ssl,var/tmp}
 chmod 1777 "$tree/var/tmp"
 
-# The program, its licences and the shared libraries that it loads.
+# The program, its licences, its SBOM and the shared libraries that it loads.
 dpkg-deb --fsys-tarfile "$package" |
-    tar --extract --directory "$tree" ./usr/bin/wxkeeper ./usr/share/doc/wxkeeper/{copyright,THIRD-PARTY-LICENSES}
+    tar --extract --directory "$tree" ./usr/bin/wxkeeper \
+        ./usr/share/doc/wxkeeper/{copyright,THIRD-PARTY-LICENSES,sbom.cdx.json}
 ldd "$tree/usr/bin/wxkeeper" |
     grep --only-matching '/[^ ]*' |
     xargs cp --dereference --parents --target-directory "$tree"

@@ -36,6 +36,32 @@ is_leader() {
     [[ $(redis-cli hget 'wxkeeper:{prod}:lease' node) == "$1" ]]
 }
 
+# print_broken_links FOLDER. TidyTests has checked the anchors.
+print_broken_links() {
+    local page link
+    grep --recursive --include '*.md' --only-matching --perl-regexp '\]\(\K[^():#\s]+(?=[#)])' "$1" |
+        while IFS=: read -r page link; do
+            if [[ ! -e ${page%/*}/$link ]]; then
+                echo "$page links to $link, which is not in the package"
+            fi
+        done
+}
+
+echo 'both packages have working links, licences and an SBOM'
+mkdir /archive
+tar --extract --file /package.tar.gz --directory /archive --strip-components 1
+for folder in /usr/share/doc/wxkeeper /archive; do
+    print_broken_links "$folder" | diff /dev/null -
+    for component in swift.runtime boringssl swift-nio libhiredis; do
+        grep --quiet --ignore-case "^==== .*$component" "$folder/THIRD-PARTY-LICENSES"
+        grep --quiet "\"name\": \"$component" "$folder/sbom.cdx.json"
+    done
+done
+
+echo 'the final release will count as an upgrade from a release candidate'
+version=$(/archive/wxkeeper --version)
+dpkg --compare-versions "$(dpkg-deb --field /package.deb Version)" le "${version%%-*}"
+
 # HAProxy stands in for WeChat, and the long lease shows that it is `wxkeeper release` that frees it.
 cat >>/etc/haproxy/haproxy.cfg <<'HAPROXY'
 frontend wechat
@@ -50,7 +76,7 @@ appsecret=00000000000000000000000000000000
 printf %s "$appsecret" |
     wxkeeper init /etc/wxkeeper --appid wx1 --secret-file - --redis redis://127.0.0.1 --id a >/dev/null
 echo 'wechat: { base-url: "http://127.0.0.1:9100" }' >>"$config"
-sed -i '/^cluster:/a\  lease: { ttl: 10s }' "$config"
+sed -i '/^cluster:/a\  lease: { ttl: 60s }' "$config"
 chown root /etc/wxkeeper/cluster-secret
 fails runuser --user wxkeeper -- wxkeeper check --config "$config"
 [[ $(wxkeeper check --config "$config" 2>&1) == *'sudo -u wxkeeper'* ]]
@@ -89,10 +115,8 @@ fails setpriv --reuid nobody wxkeeper reload --config "$config"
 
 echo 'after a crash the lease is released and the node restarts'
 is_leader a
-SECONDS=0
 kill -KILL "$(node_pid)"
 eventually is_leader b
-((SECONDS < 5))
 eventually read_token "$node_a"
 
 echo 'the public port can be 80, and check agrees although it runs outside the unit'

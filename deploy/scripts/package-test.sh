@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Tests the Debian package and the image's files on a minimal Debian 12 with systemd, in a container. Uses sudo.
+# Tests the packages and the image's files on a minimal Debian 12 with systemd, in a container. Uses sudo.
 #
-#   deploy/scripts/package-test.sh [PACKAGE]     Default: what package.sh built.
+#   deploy/scripts/package-test.sh [FOLDER]     Default: .build/packages, where package.sh puts them.
 set -euo pipefail
 if ((EUID != 0)); then
     exec sudo env "PATH=$PATH:/usr/sbin" "$0" "$@"
 fi
-given_package=${1:+$(realpath "$1")}
+given_folder=${1:+$(realpath "$1")}
 cd "$(dirname "$0")/../.."
-package=${given_package:-$(realpath --canonicalize-existing .build/packages/wxkeeper_*.deb)}
+packages=${given_folder:-.build/packages}
 
 debian=.build/debian-12
 root=$(mktemp -d)
@@ -54,7 +54,8 @@ if [[ ! -e $debian/complete ]]; then
 fi
 
 cp -a "$debian/." deploy/scripts/package-test-inside.sh deploy/scripts/image-tree.sh "$root"
-cp "$package" "$root/package.deb"
+cp "$packages"/wxkeeper_*.deb "$root/package.deb"
+cp "$packages"/wxkeeper-*-linux-*.tar.gz "$root/package.tar.gz"
 "${nspawn[@]}" sh -c 'apt-get update -qq && apt-get install -y -qq /package.deb' >/dev/null
 
 "${nspawn[@]}" --private-network --boot </dev/null >/dev/null 2>&1 &

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Builds a Debian package and a tar.gz in .build/packages. Both need glibc 2.36 (Debian 12, Ubuntu 24.04), libcurl,
-# OpenSSL 3, SQLite and expat, but not Swift. BoringSSL, which NIOSSL brings, is compiled in: its fixes need a new build.
+# Builds a Debian package, a tar.gz and an SBOM in .build/packages. The program needs glibc 2.36 (Debian 12, Ubuntu
+# 24.04), libcurl, OpenSSL 3, SQLite and expat. Swift's runtime and BoringSSL are linked in, so their fixes need a new
+# build.
 #
 #   deploy/scripts/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
 #
@@ -27,22 +28,18 @@ check_contents() {
     fi
 }
 
-# GRDB needs all of Foundation, which has ICU in it.
-print_third_party_licenses() {
-    local file
-    for file in .build/checkouts/*/{LICENSE,NOTICE}* /usr/share/doc/lib{hiredis,icu,yaml}-dev/copyright; do
-        if [[ -f $file ]]; then
-            printf '\n==== %s ====\n\n%s\n' "${file#.build/checkouts/}" "$(cat "$file")"
-        fi
-    done
-}
-
 # copy_documents FOLDER
 copy_documents() {
     mkdir -p "$1"
-    cp -r --parents README.md LICENSE docs "$1"
+    cp -r --parents README.md LICENSE docs Sources/KeeperServer/openapi.yaml "$1"
     cp -r --parents deploy/{compose.yaml,grafana,haproxy,kubernetes,nginx,prometheus,systemd} "$1"
-    print_third_party_licenses >"$1/THIRD-PARTY-LICENSES"
+    cp "$work"/{THIRD-PARTY-LICENSES,sbom.cdx.json} "$1"
+
+    # The source code is not packaged, so a link to it becomes its text followed by the path.
+    # shellcheck disable=SC2016 # These are Perl's variables.
+    find "$1" -name '*.md' -print0 | xargs --null perl -0777 -pi -e '
+        my $source = qr{Sources/(?!KeeperServer/openapi)|Tests/|\.github/|deploy/(?:scripts|benchmark|[\w-]+\.sh)};
+        s{ \[ ([^][]+) \] \( (?:\.\./)* ($source [^)]*) \) }{$1 (`$2`)}gx'
 }
 
 # install_completion SHELL FILE
@@ -69,6 +66,8 @@ make_archive() {
 
 make_debian_package() {
     local root=$work/root
+    # To dpkg, 1.0.0~rc.1 is older than 1.0.0, but 1.0.0-rc.1 is newer.
+    local debian_version=${version/-/\~}
     local libraries
 
     install -D "$program" "$root/usr/bin/wxkeeper"
@@ -83,7 +82,7 @@ make_debian_package() {
     libraries=$(print_library_dependencies)
     cat >"$root/DEBIAN/control" <<CONTROL
 Package: wxkeeper
-Version: $version
+Version: $debian_version
 Architecture: $architecture
 Maintainer: the wxkeeper authors <wxkeeper@localhost>
 Installed-Size: $(du --summarize --block-size=1024 "$root/usr" | cut -f1)
@@ -97,10 +96,11 @@ Description: central server for WeChat access tokens
 CONTROL
 
     chmod -R go-w,a+rX "$root"
-    dpkg-deb --root-owner-group -Zxz --build "$root" "$packages" >/dev/null
+    # The file's name has no tilde, because GitHub would rename it and the checksums would no longer match.
+    dpkg-deb --root-owner-group -Zxz --build "$root" "$packages/wxkeeper_${version}_$architecture.deb" >/dev/null
 }
 
-deploy/scripts/install.sh dpkg-dev binutils libicu-dev
+deploy/scripts/install.sh dpkg-dev binutils jq libicu-dev
 if [[ -z $given_program ]]; then
     deploy/scripts/build-release.sh
 fi
@@ -112,6 +112,9 @@ check_contents
 
 version=${WXKEEPER_VERSION:-$("$program" --version)}
 architecture=$(dpkg --print-architecture)
+deploy/scripts/components.sh licenses >"$work/THIRD-PARTY-LICENSES"
+deploy/scripts/components.sh sbom "$program" >"$work/sbom.cdx.json"
+cp "$work/sbom.cdx.json" "$packages/wxkeeper-$version-$architecture.cdx.json"
 make_archive
 make_debian_package
 rm -r "$work"
