@@ -43,28 +43,27 @@ package struct WeChatAPI: Sendable {
     /// Tests the app's secret by fetching a token without invalidating the current one.
     ///
     /// Even a classic app is tested with a stable token, because `/cgi-bin/token` would invalidate the one in use.
-    ///
-    /// - Returns: The outcome of the call, or nil if the app has no token and nothing was found wrong.
-    package func verifySecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome? {
+    package func verifySecret(of app: App, before deadline: ContinuousClock.Instant) async -> SecretVerdict {
         guard app.hasToken else { return await verifyLoginSecret(of: app, before: deadline) }
-        return await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
-    }
 
-    /// Whether a rejection from `verifySecret` only means that a classic app may not use the stable API.
-    ///
-    /// Such an app may work, but its secret cannot be tested without invalidating its token.
-    package static func isUnverifiable(_ app: App, after rejection: Rejection) -> Bool {
-        app.tokenType == .classic && rejection.failure.weChatError?.kind == .apiForbidden
+        switch await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline) {
+        case .issued(let token, _):
+            return .accepted(token)
+        case .rejected(let rejection):
+            let failure = rejection.failure
+            if app.tokenType == .classic, failure.weChatError?.kind == .apiForbidden { return .unverifiable(failure) }
+            return rejection.reaction == .stop ? .rejected(failure) : .inconclusive(failure)
+        case .notSent(let failure), .unknown(let failure, _):
+            return .inconclusive(failure)
+        }
     }
 
     /// Tests the secret of an app that has no token, by logging in with a code that cannot be valid.
     ///
     /// A website app cannot fetch a token at all, and logins need no entry on the IP allow-list. WeChat does not
     /// document whether it checks the secret before the code, so a wrong secret may go unnoticed.
-    ///
-    /// - Returns: The failure, or nil if WeChat did not object to the secret or the app cannot log users in.
-    private func verifyLoginSecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome? {
-        guard let secret = app.secret, app.kind != .wecom else { return nil }
+    private func verifyLoginSecret(of app: App, before deadline: ContinuousClock.Instant) async -> SecretVerdict {
+        guard let secret = app.secret, app.kind != .wecom else { return .noObjection }
         let isMiniProgram = app.kind == .miniProgram
         let path = isMiniProgram ? "/sns/jscode2session" : "/sns/oauth2/access_token"
         let codeName = isMiniProgram ? "js_code" : "code"
@@ -73,11 +72,12 @@ package struct WeChatAPI: Sendable {
         ]
         do {
             let response = try await send(for: app, before: deadline) { Self.get(path, query, at: $0) }
-            guard let reply = WeChatReply(response) else { return .unknown(Self.unexpected(response)) }
+            guard let reply = WeChatReply(response) else { return .inconclusive(Self.unexpected(response)) }
             let rejection = reply.rejection(for: app, token: nil)
-            return rejection.reaction == .stop || reply.isBusy ? .rejected(rejection) : nil
+            if rejection.reaction == .stop { return .rejected(rejection.failure) }
+            return reply.isBusy ? .inconclusive(rejection.failure) : .noObjection
         } catch {
-            return .unknown(error.fetchFailure)
+            return .inconclusive(error.fetchFailure)
         }
     }
 

@@ -137,15 +137,13 @@ struct LiveCheck {
     /// The success message cannot include our public IP address, because WeChat only reports that in errors.
     private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
-        case nil:
+        case .noObjection:
             return CheckPhrase.needsNoToken
-        case .rejected(let rejection) where WeChatAPI.isUnverifiable(app, after: rejection):
+        case .unverifiable:
             return CheckPhrase.secretUnverifiable
-        case .rejected(let rejection):
-            throw rejection.failure
-        case .notSent(let failure), .unknown(let failure, _):
+        case .rejected(let failure), .inconclusive(let failure):
             throw failure
-        case .issued(let token, _):
+        case .accepted(let token):
             // WeCom checks our address only when a token is used.
             if app.tokenType == .wecom {
                 let probe = await weChat.probe(app, token, before: .now + Self.weChatTimeout)

@@ -69,13 +69,11 @@ struct ChangeCoordinator: Sendable {
         if hasSameSecret, !gainsToken { return }
 
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
-        case .issued, nil:
+        case .accepted, .noObjection:
             return
-        case .rejected(let rejection):
-            let isConclusive = rejection.reaction == .stop && !WeChatAPI.isUnverifiable(app, after: rejection)
-            if isConclusive { throw .secretRejected(rejection.failure) }
-            guard request.isForced else { throw .secretUnchecked(rejection.failure) }
-        case .notSent(let failure), .unknown(let failure, _):
+        case .rejected(let failure):
+            throw .secretRejected(failure)
+        case .unverifiable(let failure), .inconclusive(let failure):
             guard request.isForced else { throw .secretUnchecked(failure) }
         }
     }

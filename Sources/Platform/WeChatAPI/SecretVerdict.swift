@@ -1,0 +1,14 @@
+package import KeeperCore
+
+/// The result of testing an AppSecret with WeChat.
+package enum SecretVerdict: Sendable {
+    case accepted(Token)
+    /// The app has no token, and nothing was found wrong with its secret, if it has one.
+    case noObjection
+    /// Retrying will not help.
+    case rejected(FetchFailure)
+    /// A classic app may not use the stable API, so testing its secret would invalidate its token.
+    case unverifiable(FetchFailure)
+    /// WeChat could not be reached, or returned an error that may be temporary.
+    case inconclusive(FetchFailure)
+}
