@@ -4,7 +4,7 @@ import NIOPosix
 
 /// A dedicated thread that isolates its tasks from the cooperative pool, so that neither delays the other.
 ///
-/// The thread runs for the lifetime of the process and must never be blocked.
+/// The thread runs for the lifetime of the process. Blocking it delays all of its tasks, sockets and timers.
 package final class TaskThread: TaskExecutor {
     /// Linux 6.12 and later schedules a thread sooner if it asks for short time slices; see `sched_setattr(2)`.
     private static let timeSliceNanoseconds: UInt64 = 100_000

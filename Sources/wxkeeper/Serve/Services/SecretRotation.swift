@@ -7,14 +7,18 @@ import KeeperNode
 import KeeperStore
 import ServiceLifecycle
 import Storage
+import Threads
 
 /// Runs the `SecretRotator`, and lists everything that it has to re-encrypt.
 struct SecretRotation: Service {
     private let rotator: SecretRotator
+    /// During a rotation the rotator waits for the disk, which must not block the cooperative pool.
+    private let thread: TaskThread?
 
     /// Returns nil on a single node.
     init?(node: NodeService, stores: Stores, traffic: Traffic, broker: EventBroker, passes: PassIssuer) async {
         guard let cluster = node.directory.value.configuration.cluster, let redis = stores.redis else { return nil }
+        thread = cluster.secondarySecret == nil ? nil : TaskThread(isUrgent: false)
         rotator = await SecretRotator(
             for: node,
             in: cluster,
@@ -33,6 +37,6 @@ struct SecretRotation: Service {
     }
 
     func run() async {
-        await rotator.run()
+        await withTaskExecutorPreference(thread) { await rotator.run() }
     }
 }
