@@ -541,7 +541,7 @@ let package = Package(
         ),
         .testTarget(
             name: "DrillsTests",
-            dependencies: ["CurlClient", "Drills", "Localization"],
+            dependencies: ["CurlClient", "Drills", "KeeperCore", "Localization"],
             path: "Tests/Features/DrillsTests",
             swiftSettings: settings
         ),

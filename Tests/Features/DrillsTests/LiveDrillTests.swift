@@ -1,4 +1,5 @@
 import CurlClient
+import KeeperCore
 import Localization
 import Testing
 
@@ -10,10 +11,10 @@ struct LiveDrillTests {
     private var status = ClusterStatus(
         problems: [],
         leader: "a",
-        redis: "reachable",
+        redis: .reachable,
         nodes: ["a", "b"].map { .init(name: $0, wechat: "healthy") },
         nodesMissing: [],
-        apps: [.init(appid: "wx1", type: "classic", state: "healthy", version: 5, fingerprint: "f", secondsLeft: 600)],
+        apps: [.init(appid: "wx1", type: "classic", state: .healthy, version: 5, fingerprint: "f", secondsLeft: 600)],
         listing: .init(pages: 1)
     )
     private var recording: LiveRecording
@@ -26,10 +27,10 @@ struct LiveDrillTests {
     @Test func onlyAHealthyAndUniformClusterMayBeDrilled() {
         let faults: [String: (inout ClusterStatus) -> Void] = [
             "on fire": { $0.problems = [.init(code: "fire", level: "critical", summary: "on fire")] },
-            "Redis": { $0.redis = "rejecting" },
+            "Redis": { $0.redis = .rejecting },
             "no leader": { $0.leader = nil },
-            "in doubt": { $0.apps[0].state = "in-doubt" },
-            "not healthy": { $0.apps[0].state = "failing" },
+            "in doubt": { $0.apps[0].state = .inDoubt },
+            "not healthy": { $0.apps[0].state = .failing },
             "c is down": { $0.nodesMissing = [.init(name: "c", wechat: "healthy")] },
             "WeChat": { $0.nodes[1].wechat = "unhealthy" },
             "clients differ": { $0.nodes[1].configuration = "other" },
@@ -45,8 +46,8 @@ struct LiveDrillTests {
     }
 
     @Test mutating func onlyTokensThatTheKeyMayReadAreRead() {
-        status.apps.append(.init(appid: "logins", type: "none", state: "healthy", version: 0))
-        status.apps.append(.init(appid: "foreign", type: "stable", state: "healthy", version: 1))
+        status.apps.append(.init(appid: "logins", type: "none", state: .healthy, version: 0))
+        status.apps.append(.init(appid: "foreign", type: "stable", state: .healthy, version: 1))
         status.clientApps = ["wx1", "logins"]
 
         #expect(status.appsToRead == ["wx1"])
@@ -122,7 +123,7 @@ struct LiveDrillTests {
     }
 
     private mutating func see(leader: String?, epoch: UInt64, leaseLeftMs: Int64 = 3000, at time: Duration) {
-        let readiness = Readiness(node: "b", leader: leader, epoch: epoch, leaseLeftMs: leaseLeftMs, redis: "reachable")
+        let readiness = Readiness(node: "b", leader: leader, epoch: epoch, leaseLeftMs: leaseLeftMs, redis: .reachable)
         recording.add(readiness, at: time)
     }
 

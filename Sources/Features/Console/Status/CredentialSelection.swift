@@ -1,7 +1,6 @@
 import Basics
 import HTTPServer
 import KeeperCore
-import TokenAPI
 
 /// The search text, sort order and page requested from `GET /status`.
 struct CredentialSelection {

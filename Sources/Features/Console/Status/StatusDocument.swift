@@ -1,6 +1,6 @@
+package import KeeperCore
 package import KeeperNode
 package import KeeperRegistry
-package import TokenAPI
 
 /// The body of `GET /status`, which describes the cluster as one node sees it.
 ///

@@ -1,3 +1,4 @@
+import KeeperCore
 package import Localization
 
 /// The parts of `GET /status` that a drill uses.
@@ -20,7 +21,7 @@ package struct ClusterStatus: Decodable, Sendable {
     struct Credential: Decodable {
         var appid: String
         var type: String
-        var state: String
+        var state: CredentialCondition
         var version: UInt64
         var fingerprint: String?
         var cause: String?
@@ -38,7 +39,7 @@ package struct ClusterStatus: Decodable, Sendable {
 
     var problems: [Problem]
     var leader: String?
-    var redis: String
+    var redis: RedisState
     var nodes: [Peer]
     var nodesMissing: [Peer]
     var apps: [Credential]
@@ -63,7 +64,7 @@ package struct ClusterStatus: Decodable, Sendable {
     /// Up to ten apps on this page that have a token, and that the key may read.
     package var appsToRead: [String] {
         let allowed = tokens.filter { clientApps?.contains($0.appid) ?? true }
-        return allowed.filter { $0.state != "missing" }.prefix(Self.maxAppsToRead).map(\.appid)
+        return allowed.filter { $0.state != .missing }.prefix(Self.maxAppsToRead).map(\.appid)
     }
 
     /// Why the leader should not step down now, or nothing if that is safe.
@@ -73,14 +74,14 @@ package struct ClusterStatus: Decodable, Sendable {
     package var obstacles: [Localized] {
         let blocking = problems.filter { $0.level == "critical" && !Self.programProblems.contains($0.code) }
         var obstacles = blocking.map { Localized(verbatim: $0.summary) }
-        if redis == "unreachable" || redis == "rejecting" {
+        if redis == .unreachable || redis == .rejecting {
             obstacles.append(Localized(en: "Redis is unavailable", zh: "Redis 不可用"))
         } else if leader == nil {
             obstacles.append(Localized(en: "there is no leader", zh: "当前没有 leader"))
         }
-        if let app = tokens.first(where: { $0.state == "in-doubt" })?.appid {
+        if let app = tokens.first(where: { $0.state == .inDoubt })?.appid {
             obstacles.append(Localized(en: "the token of \(app) is in doubt", zh: "\(app) 的 token 待确认"))
-        } else if let app = tokens.first(where: { $0.state != "healthy" })?.appid {
+        } else if let app = tokens.first(where: { $0.state != .healthy })?.appid {
             obstacles.append(Localized(en: "the token of \(app) is not healthy", zh: "\(app) 的 token 状态异常"))
         }
         return obstacles + nodeObstacles

@@ -1,3 +1,4 @@
+import KeeperCore
 import Localization
 
 /// The parts of `GET /readyz` that a drill uses.
@@ -6,7 +7,7 @@ package struct Readiness: Decodable, Sendable {
     var leader: String?
     var epoch: UInt64
     var leaseLeftMs: Int64?
-    var redis: String
+    var redis: RedisState
 }
 
 /// Follows the lease through responses from different nodes, some of which may be behind or cut off.

@@ -1,3 +1,4 @@
+import KeeperCore
 package import Localization
 
 /// What a drill on the operator's own cluster has seen so far.
@@ -56,10 +57,10 @@ package struct LiveRecording: Sendable {
     /// Notes takeovers, and nodes that lose or regain Redis.
     package mutating func add(_ readiness: Readiness, at time: Duration) {
         let node = readiness.node
-        if readiness.redis == "unreachable", nodesWithoutRedis.insert(node).inserted {
+        if readiness.redis == .unreachable, nodesWithoutRedis.insert(node).inserted {
             note(Localized(en: "node \(node) cannot reach Redis", zh: "节点 \(node) 连不上 Redis"), at: time)
         }
-        if readiness.redis == "reachable", nodesWithoutRedis.remove(node) != nil {
+        if readiness.redis == .reachable, nodesWithoutRedis.remove(node) != nil {
             note(Localized(en: "node \(node) reconnected to Redis", zh: "节点 \(node) 已重新连上 Redis"), at: time)
         }
         if let text = lease.observe(readiness, at: time) {
@@ -77,7 +78,7 @@ package struct LiveRecording: Sendable {
         }
 
         // Without Redis, a node's list of members is out of date.
-        guard status.redis == "reachable" else { return }
+        guard status.redis == .reachable else { return }
         let running = Set(status.nodes.map(\.name))
         for node in runningNodes.subtracting(running).sorted() {
             note(Localized(en: "node \(node) is down", zh: "节点 \(node) 已离线"), at: time)

@@ -1,7 +1,6 @@
 import Basics
-package import KeeperCore
 
-// The console, the health checks and the metrics all use these state names, so that they agree.
+// The console, the health checks, the metrics and the drills all use these state names, so that they agree.
 
 /// Whether the node can use Redis.
 package enum RedisState: String, Codable, Sendable {
