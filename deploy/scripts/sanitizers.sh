@@ -16,7 +16,7 @@ run_tests() {
     local sanitizer=$1 modules=$2 preloaded_library=${3:-}
     local options=(--sanitize "$sanitizer" --scratch-path ".build/$sanitizer")
 
-    swift build --build-tests "${options[@]}"
+    deploy/scripts/build.sh --build-tests -Xswiftc -gline-tables-only "${options[@]}"
     LD_PRELOAD=$preloaded_library timeout --signal=KILL 60m \
         swift test --skip-build --disable-xctest "${options[@]}" --filter "^($modules)Tests\."
 }
