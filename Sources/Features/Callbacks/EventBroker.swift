@@ -230,7 +230,9 @@ package final class EventBroker: Sendable {
     }
 
     private func recordReply(of subscriber: Subscriber.ID, failure: DeliveryFailure?) {
-        outcomes.record(Outcome(of: .reply, by: .subscriber(id: subscriber.description), failure: failure?.message))
+        outcomes.record(
+            RequestOutcome(of: .reply, by: .subscriber(id: subscriber.description), failure: failure?.message)
+        )
         if let failure {
             monitor.recordFailure(failure, of: subscriber)
         }

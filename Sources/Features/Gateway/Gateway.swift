@@ -177,7 +177,7 @@ package final class Gateway: Sendable {
         if ownError == .realToken {
             ownError = .realTokenAgain(address: requester.address)
         }
-        let kind: Outcome.Kind =
+        let kind: RequestOutcome.Kind =
             switch path.handling {
             case .appSecret: .login
             case .token, .tokenIfNamed, .keyless, .rejected: .call
@@ -185,7 +185,7 @@ package final class Gateway: Sendable {
         requester.attribution.update { details in
             details.kind = kind
             details.client = call?.client
-            details.path = call?.path
+            details.resource = call?.path
             details.wait = .milliseconds(call?.milliseconds ?? 0)
             details.error = ownError ?? details.error
             if let call, details.error == nil {

@@ -82,8 +82,7 @@ struct KeylessCalls: Sendable {
         // We read the caller's address only from X-Forwarded-For.
         let hasOtherProxyHeader = headers.contains(.forwarded) || headers.contains(.xRealIP)
         let hasUnreadOrigin = hasOtherProxyHeader && !headers.contains(.xForwardedFor)
-        // Our load balancer configurations set this when they overwrite another proxy's X-Forwarded-For.
-        let hasLostOrigin = headers[.forwarded] == "for=unknown"
+        let hasLostOrigin = headers[.forwarded] == Requester.lostOriginMark
         let isProxied = requester.origin.isUntrustedProxy || hasUnreadOrigin || hasLostOrigin
         return !isProxied && request.initiator != .otherSite
     }

@@ -12,7 +12,7 @@ import WeChatSimulator
     private static let login = "/sns/jscode2session?appid=wx1&secret=web-key&js_code=x&grant_type=authorization_code"
     private static let clients =
         TestConfiguration.gatewayClients + TestConfiguration.client("web", "can: [login], apps: all")
-    private static let shop = Outcome.Program.client(id: "shop")
+    private static let shop = RequestOutcome.Program.client(id: "shop")
 
     @Test(arguments: [
         (http("GET /token?appid=wxK", key: "shop-key"), shop, "app-not-allowed"),
@@ -24,8 +24,11 @@ import WeChatSimulator
         (http("GET /token", key: "guess"), .unknown(address: "127.0.0.1", credential: nil), "key-unknown"),
         ("nonsense\r\n\r\n", .unknown(address: "127.0.0.1", credential: nil), "malformed-request"),
     ])
-    func `a rejection counts against its program`(request: String, program: Outcome.Program, code: String) async throws
-    {
+    func `a rejection counts against its program`(
+        request: String,
+        program: RequestOutcome.Program,
+        code: String
+    ) async throws {
         try await TestServer.with(TestConfiguration.standard + Self.clients) { node in
             _ = try await node.send(request)
 
@@ -39,7 +42,7 @@ import WeChatSimulator
         try await TestServer.with { node in
             _ = try await node.get("/ticket?appid=wx1&type=agent_config", key: "shop-key")
 
-            #expect(node.fake.outcomes.table.rows.keys.contains { $0.path == "agent_config" })
+            #expect(node.fake.outcomes.table.rows.keys.contains { $0.resource == "agent_config" })
         }
     }
 

@@ -16,7 +16,7 @@ import Testing
         var tracker = AlarmTracker()
 
         /// Sends requests at every step, each time to the next node.
-        mutating func run(for seconds: Int, every step: Int = 5, _ requests: (_ node: Int) -> [Outcome]) {
+        mutating func run(for seconds: Int, every step: Int = 5, _ requests: (_ node: Int) -> [RequestOutcome]) {
             for _ in 0..<seconds / step {
                 turn = (turn + 1) % tables.count
                 for outcome in requests(turn) {
@@ -145,7 +145,7 @@ import Testing
 
     @Test mutating func `guessed keys are never sent to the webhook, but a repeated one is`() throws {
         var guesses = 0
-        func guess() -> Outcome {
+        func guess() -> RequestOutcome {
             guesses += 1
             return failed(by: .unknown(address: "10.0.0.2", credential: "\(guesses)"))
         }
@@ -166,23 +166,23 @@ import Testing
 
     @Test mutating func `forged pushes raise no alarm while genuine ones arrive`() throws {
         let forged = failed(.push, by: .weChat(isVerified: false))
-        let genuine = Outcome(of: .push, by: .weChat(isVerified: true), app: "wx1", failure: nil)
+        let genuine = RequestOutcome(of: .push, by: .weChat(isVerified: true), app: "wx1", failure: nil)
         cluster.run(for: 400) { _ in [forged, forged, genuine] }
         #expect(try cluster.alarms().isEmpty)
     }
 }
 
-private func served(_ kind: Outcome.Kind = .login, app: String = "wx1") -> Outcome {
-    Outcome(of: kind, by: .client(id: "shop"), app: app, failure: nil)
+private func served(_ kind: RequestOutcome.Kind = .login, app: String = "wx1") -> RequestOutcome {
+    RequestOutcome(of: kind, by: .client(id: "shop"), app: app, failure: nil)
 }
 
 private func failed(
-    _ kind: Outcome.Kind = .login,
-    by program: Outcome.Program = .client(id: "shop"),
+    _ kind: RequestOutcome.Kind = .login,
+    by program: RequestOutcome.Program = .client(id: "shop"),
     app: String? = "wx1",
     advice: String = "fix it"
-) -> Outcome {
+) -> RequestOutcome {
     let summary = Localized(verbatim: "broken")
     let cause = Message(code: "broken", severity: .info, summary: summary, advice: Localized(verbatim: advice))
-    return Outcome(of: kind, by: program, app: app, failure: cause)
+    return RequestOutcome(of: kind, by: program, app: app, failure: cause)
 }

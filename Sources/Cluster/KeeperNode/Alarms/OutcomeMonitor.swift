@@ -27,7 +27,8 @@ struct OutcomeMonitor {
 
             let alarms = detector.check(tables, directory: directory.value)
             let isShared = ledger.timeSinceShared < Self.maxUnsharedTime
-            board.set(isShared ? AlarmBoard.Alarms(shared: alarms) : AlarmBoard.Alarms(own: alarms), from: "outcomes")
+            let posted = isShared ? AlarmBoard.Alarms(shared: alarms) : AlarmBoard.Alarms(own: alarms)
+            board.set(posted, from: "outcomes")
         }
     }
 

@@ -149,9 +149,9 @@ extension App {
 }
 
 extension ReadRequest {
-    /// Judges each ticket type like a path of its own, so that reads of one type cannot hide failures of another.
+    /// Judges each ticket type separately, so that reads of one type cannot hide failures of another.
     func countOutcome(underTicket name: String?) {
         guard let type = TicketType.allCases.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else { return }
-        requester.attribution.update { $0.path = type.rawValue }
+        requester.attribution.update { $0.resource = type.rawValue }
     }
 }

@@ -80,13 +80,12 @@ extension Message {
     }
 
     static func importDiffers(_ item: Inventory.Item, on nodes: [NodeName]) -> Message {
-        let names = nodes.map(\.rawValue).joined(separator: ", ")
-        return Message(
+        Message(
             code: "import-nodes-differ",
             severity: .info,
             summary: Localized(
-                en: "nothing was changed, because \(item) is configured differently on these nodes: \(names)",
-                zh: "节点 \(names) 上\(item) 的配置与本节点不一致，未做任何修改"
+                en: "nothing was changed, because \(item) is configured differently on these nodes: \(list: nodes)",
+                zh: "节点 \(list: nodes) 上\(item) 的配置与本节点不一致，未做任何修改"
             ),
             advice: Localized(
                 en: "make its settings the same on every node, reload, and try again",
@@ -96,13 +95,12 @@ extension Message {
     }
 
     static func importNeedsMembers(_ nodes: [NodeName]) -> Message {
-        let names = nodes.map(\.rawValue).joined(separator: ", ")
-        return Message(
+        Message(
             code: "import-members-absent",
             severity: .info,
             summary: Localized(
-                en: "nothing was changed, because these nodes are absent or did not respond: \(names)",
-                zh: "节点 \(names) 不在线或没有响应，未做任何修改"
+                en: "nothing was changed, because these nodes are absent or did not respond: \(list: nodes)",
+                zh: "节点 \(list: nodes) 不在线或没有响应，未做任何修改"
             ),
             advice: Localized(
                 en: "try again when every node is up, or remove retired ones with `wxkeeper node remove`",

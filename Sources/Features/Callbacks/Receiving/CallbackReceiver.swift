@@ -296,7 +296,7 @@ package final class CallbackReceiver: Sendable {
     }
 
     private func recordPush(for app: String?, isVerified: Bool, failure: Message?) {
-        outcomes.record(Outcome(of: .push, by: .weChat(isVerified: isVerified), app: app, failure: failure))
+        outcomes.record(RequestOutcome(of: .push, by: .weChat(isVerified: isVerified), app: app, failure: failure))
     }
 
     private func count(_ outcome: some RawRepresentable<String>) {

@@ -16,8 +16,7 @@ final class KnownSenders: Sendable {
     /// Remembers the sender of a genuine push, unless it is a proxy that scanners can use too.
     func insert(_ requester: Requester, of request: Request) {
         let origin = requester.origin
-        // Our load balancer configurations set `for=unknown` when they overwrite another proxy's X-Forwarded-For.
-        let hasLostOrigin = origin.address == .unspecified || request.headers[.forwarded] == "for=unknown"
+        let hasLostOrigin = origin.address == .unspecified || request.headers[.forwarded] == Requester.lostOriginMark
         guard !origin.address.isPrivate, !origin.isUntrustedProxy, !hasLostOrigin else { return }
 
         addresses.withLock { addresses in

@@ -9,7 +9,7 @@ extension Message {
     static func requestsFailing(_ group: [FailingSeries]) -> Message {
         let first = group[0]
         let isOneKind = group.allSatisfy { $0.series.kind == first.series.kind }
-        let requests = isOneKind ? first.series.kind.noun : Outcome.Kind.other.noun
+        let requests = isOneKind ? first.series.kind.noun : RequestOutcome.Kind.other.noun
         let programs = list(group.map(\.label))
         let failed = group.map(\.streak.failed).reduce(0, +)
         let total = group.map(\.streak.served).reduce(failed, +)
@@ -41,7 +41,7 @@ extension Message {
 extension FailingSeries {
     /// The program, and which of its requests fail.
     fileprivate var label: Localized {
-        let scope = series.path ?? series.app
+        let scope = series.resource ?? series.app
         let name = series.program.name
         return Localized(
             en: "\(name)\(optional: scope, prefix: " (", suffix: ")")\(optional: node, prefix: " on node ")",
@@ -50,7 +50,7 @@ extension FailingSeries {
     }
 }
 
-extension Outcome.Program {
+extension RequestOutcome.Program {
     fileprivate var name: Localized {
         switch self {
         case .client(let id):
@@ -77,7 +77,7 @@ extension Outcome.Program {
     }
 }
 
-extension Outcome.Kind {
+extension RequestOutcome.Kind {
     fileprivate var noun: Localized {
         switch self {
         case .token: Localized(en: "token reads", zh: "token 读取")

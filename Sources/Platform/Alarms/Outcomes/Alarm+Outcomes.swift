@@ -13,11 +13,13 @@ extension Alarm {
     /// A program is in at most one alarm, which it shares with the programs that fail for the same reason. The alarm
     /// is on the console after a minute, and goes to the webhook after five.
     static func requestsFailing(_ failing: [FailingSeries], directory: Directory) -> [Alarm] {
-        let ranked = failing.map { (series: $0, rank: $0.rank) }.sorted { $0.rank < $1.rank }.map(\.series)
-        let programs = ranked.grouped(by: \.programID).map { $0[0] }
+        // Compute each rank only once, because it builds a string.
+        let ranked = failing.map { (series: $0, rank: $0.rank) }
+        let mostSeriousFirst = ranked.sorted { $0.rank < $1.rank }.map(\.series)
+        let onePerProgram = mostSeriousFirst.grouped(by: \.programID).compactMap(\.first)
 
         // Keep possible scanners out of the alarms about the operator's own programs.
-        let byCause = programs.grouped(by: \.series.isConclusive).flatMap { $0.grouped(by: \.cause.causeID) }
+        let byCause = onePerProgram.grouped(by: \.series.isConclusive).flatMap { $0.grouped(by: \.cause.causeID) }
         let groups = byCause.flatMap { sameCause in
             let byAdvice = sameCause.grouped(by: \.cause.advice)
             return byAdvice.count <= maxAlarmsPerCause ? byAdvice : [sameCause]
@@ -44,7 +46,9 @@ extension FailingSeries {
 
     /// Sorts the most serious first, in the same order on every node.
     fileprivate var rank: (Priority, String) {
-        let name = [programID, series.kind.rawValue, series.app, series.path].compactMap(\.self).joined(separator: " ")
+        let name = [programID, series.kind.rawValue, series.app, series.resource].compactMap(\.self).joined(
+            separator: " "
+        )
         if isDueForWebhook { return (.dueForWebhook, name) }
         return (series.isConclusive ? .conclusive : .inconclusive, name)
     }

@@ -9,7 +9,7 @@ package final class OutcomeLedger: Sendable {
     package struct Labels: Hashable, Sendable {
         /// Empty if the program is not a client, and `other` beyond 1,000 counters.
         package var client: String
-        package let kind: Outcome.Kind
+        package let kind: RequestOutcome.Kind
     }
 
     /// The requests since the node started.
@@ -39,7 +39,7 @@ package final class OutcomeLedger: Sendable {
     /// The time since another node last asked for the table, or else since this node started.
     package var timeSinceShared: Duration { now - state.withLock { $0.sharedAt } }
 
-    package func record(_ outcome: Outcome) {
+    package func record(_ outcome: RequestOutcome) {
         state.withLock { state in
             state.table.add(outcome, at: now)
 
@@ -71,7 +71,7 @@ package final class OutcomeLedger: Sendable {
     private var now: Instant { Instant(.now - origin) }
 }
 
-extension Outcome.Program {
+extension RequestOutcome.Program {
     fileprivate var client: String? {
         switch self {
         case .client(let id), .lockedOut(let id, _): id

@@ -2,13 +2,13 @@
 struct OutcomeSeries: Hashable, Codable, Sendable {
     /// Each pool has its own capacity, so that unauthenticated callers cannot displace known programs.
     enum Pool {
-        case knownPrograms, credentials, paths, addresses
+        case knownPrograms, credentials, resources, addresses
     }
 
-    let program: Outcome.Program
-    let kind: Outcome.Kind
+    let program: RequestOutcome.Program
+    let kind: RequestOutcome.Kind
     var app: String?
-    var path: String?
+    var resource: String?
     /// The failure's code, for callers that are known only by their address.
     var reason: String?
     /// Whether errors about one user count as failures.
@@ -23,8 +23,8 @@ struct OutcomeSeries: Hashable, Codable, Sendable {
 
     var pool: Pool {
         switch program {
-        case .client where countsUserErrors: .paths
-        case .client: path == nil ? .knownPrograms : .paths
+        case .client where countsUserErrors: .resources
+        case .client: resource == nil ? .knownPrograms : .resources
         case .subscriber, .weChat(isVerified: true): .knownPrograms
         case .lockedOut, .unknown(_, credential: .some): .credentials
         case .unknown, .scanner, .keyless, .weChat: .addresses

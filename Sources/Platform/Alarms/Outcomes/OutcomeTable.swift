@@ -72,7 +72,7 @@ package struct OutcomeTable: Equatable, Codable, Sendable {
         case rows
     }
 
-    mutating func add(_ outcome: Outcome, at now: @autoclosure () -> Instant) {
+    mutating func add(_ outcome: RequestOutcome, at now: @autoclosure () -> Instant) {
         func count(_ failure: Message?, in series: OutcomeSeries) {
             if failure != nil {
                 track(series)

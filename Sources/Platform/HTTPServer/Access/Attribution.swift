@@ -5,7 +5,7 @@ package import KeeperCore
 package import Localization
 import Synchronization
 
-/// What is known about a request so far, for the call log, the usage statistics and its `Outcome`.
+/// What is known about a request so far, for the call log, the usage statistics and its `RequestOutcome`.
 ///
 /// Each step records what it learns, so the request can be logged even if a later step throws.
 package final class Attribution: Sendable {
@@ -21,14 +21,14 @@ package final class Attribution: Sendable {
         package var rid: String?
         /// Why the request failed, if the handler returns a response or throws a less specific error.
         package var error: Message?
-        /// See `Outcome.userError`.
+        /// See `RequestOutcome.userError`.
         package var userError: Message?
         /// How long a gateway call took.
         package var wait = Duration.zero
         /// Nil if the request's outcome is not counted, as for health checks and operators' requests.
-        package var kind: Outcome.Kind?
-        /// The path, with any possible secrets masked.
-        package var path: String?
+        package var kind: RequestOutcome.Kind?
+        /// The ticket type if there is one, or else the path, with any possible secrets masked.
+        package var resource: String?
         /// The appid as the caller sent it, on the paths that accept it in the body.
         ///
         /// It is untrusted.
@@ -49,7 +49,7 @@ package final class Attribution: Sendable {
     func record(route: Route) {
         update { details in
             details.kind = route.outcomeKind
-            details.path = route.path
+            details.resource = route.path
         }
     }
 

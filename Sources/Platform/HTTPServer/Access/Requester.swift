@@ -10,6 +10,10 @@ package struct Requester: Sendable {
         package let isUntrustedProxy: Bool
     }
 
+    /// The `Forwarded` header that our load balancer configurations set when they overwrite another proxy's
+    /// `X-Forwarded-For`.
+    package static let lostOriginMark = "for=unknown"
+
     private static let maxProxies = 16
 
     package let directory: Directory

@@ -33,8 +33,7 @@ struct FailedRequest {
         details = requester.attribution.details
         self.client = details.client ?? client
         requestedApp = details.requestedApp ?? query["from_appid"] ?? query["appid"]
-        // Our load balancer configurations set `for=unknown` when they overwrite another proxy's X-Forwarded-For.
-        isFromPrivateNetwork = requester.hasOnlyPrivateHops && forwarded != "for=unknown"
+        isFromPrivateNetwork = requester.hasOnlyPrivateHops && forwarded != Requester.lostOriginMark
 
         // A header without a scheme may be a bare key.
         let headerKey = authorization.map { Authorization($0)?.key ?? $0 }
@@ -42,11 +41,11 @@ struct FailedRequest {
         credential = details.rejectedKey?.reveal() ?? headerKey ?? queryKey
     }
 
-    func outcome(of kind: Outcome.Kind, cause: Message) -> Outcome {
+    func outcome(of kind: RequestOutcome.Kind, cause: Message) -> RequestOutcome {
         let address = requester.address
         let holder = credential.flatMap(directory.holderIncludingExpired)
         var cause = cause
-        let program: Outcome.Program
+        let program: RequestOutcome.Program
 
         if let id = credential.flatMap(directory.ownerOfExpiredKey) {
             program = .lockedOut(client: id, address: address.description)
@@ -59,14 +58,14 @@ struct FailedRequest {
         }
 
         let app = details.app?.rawValue ?? requestedApp.map(directory.displayName)
-        var outcome = Outcome(of: kind, by: program, app: app, path: details.path, failure: cause)
+        var outcome = RequestOutcome(of: kind, by: program, app: app, resource: details.resource, failure: cause)
         outcome.wait = details.wait
         return outcome
     }
 
     private var directory: Directory { requester.directory }
 
-    private func unknownProgram(at address: IPAddress, requesting kind: Outcome.Kind) -> Outcome.Program {
+    private func unknownProgram(at address: IPAddress, requesting kind: RequestOutcome.Kind) -> RequestOutcome.Program {
         guard kind != .other else { return .scanner }
         guard let credential, isPlausible(credential) else {
             return isFromPrivateNetwork ? .unknown(address: address.description, credential: nil) : .scanner

@@ -34,7 +34,13 @@ extension OutcomeLedger {
             record(request.outcome(of: kind, cause: cause))
         } else if let client = details.client {
             let program = requester.program(acceptedAs: client)
-            var outcome = Outcome(of: kind, by: program, app: details.app?.rawValue, path: details.path, failure: nil)
+            var outcome = RequestOutcome(
+                of: kind,
+                by: program,
+                app: details.app?.rawValue,
+                resource: details.resource,
+                failure: nil
+            )
             outcome.userError = details.userError
             record(outcome)
         }
@@ -43,14 +49,15 @@ extension OutcomeLedger {
     /// Counts a failure of TLS or HTTP itself, which happens before the caller can be identified.
     func record(_ cause: Message, on connection: Connection) {
         let address = connection.peerAddress
-        let program: Outcome.Program = address.isPrivate ? .unknown(address: "\(address)", credential: nil) : .scanner
-        record(Outcome(of: .other, by: program, failure: cause))
+        let program: RequestOutcome.Program =
+            address.isPrivate ? .unknown(address: "\(address)", credential: nil) : .scanner
+        record(RequestOutcome(of: .other, by: program, failure: cause))
     }
 }
 
 extension Requester {
     /// `client` is empty for a keyless call.
-    func program(acceptedAs client: String) -> Outcome.Program {
+    func program(acceptedAs client: String) -> RequestOutcome.Program {
         client.isEmpty ? .keyless(address: address.description) : .client(id: client)
     }
 }

@@ -1,7 +1,7 @@
 package import Localization
 
 /// Whether one request was served, and for whom.
-package struct Outcome: Sendable {
+package struct RequestOutcome: Sendable {
     /// The program that made a request, as far as it is known.
     package enum Program: Hashable, Codable, Sendable {
         case client(id: String)
@@ -35,7 +35,8 @@ package struct Outcome: Sendable {
     let program: Program
     let kind: Kind
     let app: String?
-    let path: String?
+    /// The path or the ticket type.
+    let resource: String?
     let failure: Message?
     /// WeChat's error about one user, such as a bad login code, in a request that otherwise counts as served.
     package var userError: Message?
@@ -45,11 +46,11 @@ package struct Outcome: Sendable {
     /// Creates an outcome, whose strings must be short and free of secrets.
     ///
     /// - Parameter failure: Why the request failed and what to do, or nil if it was served. The alarm quotes it.
-    package init(of kind: Kind, by program: Program, app: String? = nil, path: String? = nil, failure: Message?) {
+    package init(of kind: Kind, by program: Program, app: String? = nil, resource: String? = nil, failure: Message?) {
         self.program = program
         self.kind = kind
         self.app = app
-        self.path = path
+        self.resource = resource
         self.failure = failure
     }
 
@@ -69,8 +70,8 @@ package struct Outcome: Sendable {
             if failure == nil, app != nil {
                 body(OutcomeSeries(program: program, kind: kind))
             }
-            if let path {
-                body(OutcomeSeries(program: program, kind: kind, path: path))
+            if let resource {
+                body(OutcomeSeries(program: program, kind: kind, resource: resource))
             }
         case .unknown(let address, let credential):
             if credential != nil {
@@ -84,7 +85,7 @@ package struct Outcome: Sendable {
                 body(OutcomeSeries(program: .weChat(isVerified: false), kind: kind, app: app))
             }
         case .keyless:
-            body(OutcomeSeries(program: program, kind: kind, path: path))
+            body(OutcomeSeries(program: program, kind: kind, resource: resource))
         case .lockedOut, .subscriber:
             body(main)
         case .scanner:
