@@ -68,6 +68,21 @@ struct StoreTests {
         #expect(cluster.alarms == [.failing])
     }
 
+    @Test func `waiting for a replica never backs off for more than four seconds`() {
+        let cluster = SimulatedCluster()
+        cluster.record?.isInDoubt = true
+        cluster.world.redis.oldMaster = cluster.world.redis.master
+        cluster.world.redis.oldMasterClients = cluster.running.map(\.name)
+        cluster.run(for: 120)
+
+        var pauses: [Duration] = []
+        for case .fetchFailed(let fetch) in cluster.notices {
+            pauses.append(fetch.retryAfter)
+        }
+        #expect(pauses.count > 5)
+        #expect(pauses.allSatisfy { $0 <= .seconds(4) })
+    }
+
     // MARK: Forged records
 
     @Test func `a token in doubt expires within the overlap`() {

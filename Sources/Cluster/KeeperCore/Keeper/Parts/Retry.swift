@@ -12,6 +12,11 @@ struct Retry {
         var reaction: Rejection.Reaction?
     }
 
+    /// Limits the back-off to four seconds while no replica acknowledges the call.
+    ///
+    /// Those attempts never reach WeChat, and a replica that is synchronizing can be ready at any moment.
+    private static let maxReplicaBackoffSteps = 3
+
     /// The current unresolved failure.
     ///
     /// It is shown to operators and callers, and the leader writes it to the record.
@@ -65,7 +70,8 @@ struct Retry {
         _ context: NodeContext
     ) -> Backoff {
         failureCount += 1
-        let pause = context.schedule.pause(after: reaction ?? .backOff, failures: failureCount, jitter: jitter)
+        let steps = failure.reason == .notReplicated ? min(failureCount, Self.maxReplicaBackoffSteps) : failureCount
+        let pause = context.schedule.pause(after: reaction ?? .backOff, failures: steps, jitter: jitter)
 
         // An ordinary back-off has no `retryAt`, because every attempt would then change the record. The time
         // is rounded down because nodes only estimate the store's clock, and none should report a longer delay
