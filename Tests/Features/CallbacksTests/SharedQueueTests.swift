@@ -2,6 +2,7 @@ import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 import KeeperStore
+import Storage
 import TestSupport
 import Testing
 
@@ -55,6 +56,19 @@ import Testing
             #expect(try await queue.add(events: [event(0, size: 700)]) == [.queued])
             #expect(try await queue.snapshot().queues[crm]?.count == count)
             #expect(try await fill(queue, for: bot) > count / 3)
+        }
+    }
+
+    @Test func `a backlog from a larger budget leaves another subscriber its share`() async throws {
+        try await withRedisStore { store, _ in
+            let before = SharedQueue(in: store.session, name: "events") { RedisBudget(totalBytes: 4 << 20) }
+            let after = SharedQueue(in: store.session, name: "events") { RedisBudget(totalBytes: 1 << 20) }
+            _ = try await fill(before, for: crm)
+
+            // The share is 192 KB, and an event counts as 1387 bytes.
+            #expect((135...141).contains(try await fill(after, for: bot)))
+            await before.close()
+            await after.close()
         }
     }
 

@@ -158,10 +158,20 @@ local function makeRoom(bytes)
 end
 
 -- Half of the budget goes to whichever queues need it first. The other half is reserved in equal shares.
-local function isWithinShare(queue, bytes, subscriberCount)
-  local half = budget / 2
+local function isWithinShare(queue, bytes, share)
   local isEmpty = size(queue.name) == 0
-  return isEmpty or size(TOTAL) + bytes <= half or size(queue.name) + bytes <= half / subscriberCount
+  return isEmpty or size(TOTAL) + bytes <= budget / 2 or size(queue.name) + bytes <= share
+end
+
+-- How much the queues hold beyond what `isWithinShare` would allow now. They were filled under a larger budget, or when
+-- there were fewer subscribers.
+local function inheritedBytes(share)
+  if size(TOTAL) <= budget / 2 then return 0 end
+  local aboveShares = 0
+  for _, name in ipairs(redis.call('ZRANGEBYSCORE', sizesKey, digits(share), '+inf')) do
+    if name ~= TOTAL then aboveShares = aboveShares + size(name) - share end
+  end
+  return math.max(aboveShares - budget / 2, 0)
 end
 
 local function status(queue, id)
@@ -170,7 +180,7 @@ local function status(queue, id)
 end
 
 -- `claimDuration` is '' to queue the event without claiming it.
-local function offer(subscriberCount, name, id, receivedAt, claimDuration, text)
+local function offer(share, inherited, name, id, receivedAt, claimDuration, text)
   local queue = openQueue(name)
   local found = status(queue, id)
   if found == 'queued' then
@@ -181,7 +191,10 @@ local function offer(subscriberCount, name, id, receivedAt, claimDuration, text)
   if found ~= 'missing' then return found end
 
   local bytes = eventBytes(#text) + (size(name) == 0 and QUEUE_OVERHEAD or 0)
-  if not isWithinShare(queue, bytes, subscriberCount) or not makeRoom(bytes) then return 'missing' end
+  if not isWithinShare(queue, bytes, share) then return 'missing' end
+  -- Another subscriber's old backlog must not take away this one's reserved share.
+  local uncounted = size(name) + bytes <= share and inherited or 0
+  if not makeRoom(bytes - uncounted) then return 'missing' end
 
   local due = claimDuration == '' and nextPosition(queue) or now + tonumber(claimDuration)
   resize(queue, bytes)
@@ -207,10 +220,12 @@ end
 
 -- An empty text means "same as the previous event", so that a message for many subscribers is sent only once.
 function scripts.offer(subscriberCount, note)
+  local share = budget / 2 / tonumber(subscriberCount)
+  local inherited = inheritedBytes(share)
   local statuses, previousText, isRepeat = {}, '', false
   for name, id, receivedAt, claimDuration, text in groups(2, 5) do
     if text ~= '' then previousText = text end
-    local found = offer(tonumber(subscriberCount), name, id, receivedAt, claimDuration, previousText)
+    local found = offer(share, inherited, name, id, receivedAt, claimDuration, previousText)
     isRepeat = isRepeat or found == 'done' or found == 'queued'
     table.insert(statuses, found)
   end

@@ -70,19 +70,25 @@ package struct RedisBudgetPolicy {
     mutating func record(_ memory: Memory) {
         let isLimitRemoved = maxMemory != nil && memory.limit == nil
         let isHalfEmpty = memory.limit.map { memory.used <= $0 / 2 } ?? false
-        if isLimitRemoved || isHalfEmpty {
-            reducedBytes = nil
-            // Free memory alone may only be the data that we deleted. A new limit means that an operator has acted.
-            if maxMemory != nil, memory.limit != maxMemory {
-                suspendedUntil = nil
-            }
+        // Free memory alone may only be the data that we deleted. A new limit means that an operator has acted.
+        let isLimitChanged = maxMemory != nil && memory.limit != maxMemory
+        if isLimitRemoved || (isLimitChanged && isHalfEmpty) {
+            suspendedUntil = nil
         }
         maxMemory = memory.limit
+
+        // Twice the budget leaves the tokens a margin once we have filled it again.
+        let hasRoom = memory.limit.map { memory.used <= $0 - 2 * fullBytes } ?? false
+        if isLimitRemoved || hasRoom {
+            reducedBytes = nil
+        }
     }
 
-    private var totalBytes: Int {
+    private var totalBytes: Int { min(fullBytes, reducedBytes ?? .max) }
+
+    private var fullBytes: Int {
         let shareOfMaxMemory = maxMemory.map { $0 / 4 }
-        return min(configuredBytes, shareOfMaxMemory ?? .max, reducedBytes ?? .max)
+        return min(configuredBytes, shareOfMaxMemory ?? .max)
     }
 
     private func isSuspended(at now: ContinuousClock.Instant) -> Bool {

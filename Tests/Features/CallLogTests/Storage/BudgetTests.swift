@@ -36,7 +36,7 @@ extension StoreTests {
             #expect(policy.budget(at: start + .seconds(1000) * count) == RedisBudget(totalBytes: expectedKB << 10))
         }
 
-        @Test(arguments: [(60, 64, 1), (32, 64, 16), (60, 1024, 32), (60, nil, 32)] as [(Int, Int?, Int)])
+        @Test(arguments: [(60, 64, 1), (32, 64, 16), (900, 1024, 32), (60, nil, 32)] as [(Int, Int?, Int)])
         func `the budget is restored when Redis has free memory`(usedMB: Int, limitMB: Int?, expectedMB: Int) {
             var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
             policy.record(RedisBudgetPolicy.Memory(used: 64 << 20, limit: 64 << 20))
