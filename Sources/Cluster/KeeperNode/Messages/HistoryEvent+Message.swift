@@ -82,7 +82,7 @@ extension HistoryEvent {
             Message(
                 code: "refresh-forced",
                 severity: .info,
-                summary: Localized(en: "\(client) forced a refresh", zh: "\(client) 发起了手动刷新")
+                summary: Localized(en: "\(client) requested a forced refresh", zh: "\(client) 发起了手动刷新")
             )
         case .changed(let change, let author):
             Message(code: "changed", severity: .info, summary: change.summary(by: author))
