@@ -101,7 +101,8 @@ import Testing
         #"{"caughtUp": {"_0": true}}"#,
         """
         {"outcomes": {"_0": {"rows": [
-          {"app": "wx1", "countsUserErrors": false, "kind": "call", "program": {"client": {"id": "shop"}}},
+          {"app": "wx1", "countsUserErrors": false, "kind": "call", "program": {"client": {"id": "shop"}},
+           "resource": "/a"},
           {"causeVotes": 0, "slices": [
             {"end": {"nanoseconds": 2}, "failed": 0, "served": 3, "start": {"nanoseconds": 1}, "wait": \(second)}]}]}}}
         """,
