@@ -59,6 +59,18 @@ import Testing
         }
     }
 
+    @Test func `subscribers that are added one by one cannot exceed the budget`() async throws {
+        try await withSharedQueue(budget: 768 << 10) { queue, _ in
+            for count in 1...8 {
+                let subscriber = Subscriber.ID(app: crm.app, name: "s\(count)")
+                let events = (1...100).map { event($0, for: subscriber, size: 4000) }
+                _ = try await queue.offer(events, subscriberCount: count)
+            }
+
+            #expect(try await queue.snapshot().bytes <= 768 << 10)
+        }
+    }
+
     @Test func `a backlog from a larger budget leaves another subscriber its share`() async throws {
         try await withRedisStore { store, _ in
             let before = SharedQueue(in: store.session, name: "events") { RedisBudget(totalBytes: 4 << 20) }

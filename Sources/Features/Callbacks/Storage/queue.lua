@@ -163,15 +163,13 @@ local function isWithinShare(queue, bytes, share)
   return isEmpty or size(TOTAL) + bytes <= budget / 2 or size(queue.name) + bytes <= share
 end
 
--- How much the queues hold beyond what `isWithinShare` would allow now. They were filled under a larger budget, or when
--- there were fewer subscribers.
-local function inheritedBytes(share)
-  if size(TOTAL) <= budget / 2 then return 0 end
-  local aboveShares = 0
-  for _, name in ipairs(redis.call('ZRANGEBYSCORE', sizesKey, digits(share), '+inf')) do
-    if name ~= TOTAL then aboveShares = aboveShares + size(name) - share end
+-- No queue can grow beyond half of the budget, so what it holds above that was queued under a larger budget.
+local function inheritedBytes()
+  local maxQueueBytes, excess = budget / 2, 0
+  for _, name in ipairs(redis.call('ZRANGEBYSCORE', sizesKey, digits(maxQueueBytes), '+inf')) do
+    if name ~= TOTAL then excess = excess + size(name) - maxQueueBytes end
   end
-  return math.max(aboveShares - budget / 2, 0)
+  return excess
 end
 
 local function status(queue, id)
@@ -221,7 +219,7 @@ end
 -- An empty text means "same as the previous event", so that a message for many subscribers is sent only once.
 function scripts.offer(subscriberCount, note)
   local share = budget / 2 / tonumber(subscriberCount)
-  local inherited = inheritedBytes(share)
+  local inherited = inheritedBytes()
   local statuses, previousText, isRepeat = {}, '', false
   for name, id, receivedAt, claimDuration, text in groups(2, 5) do
     if text ~= '' then previousText = text end
