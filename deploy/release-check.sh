@@ -59,7 +59,8 @@ run_step() {
 }
 
 build() {
-    deploy/scripts/install.sh python3 nginx nutcracker wrk &&
+    deploy/scripts/install.sh python3 wrk &&
+        deploy/scripts/install-sdks.sh .build/sdks &&
         deploy/scripts/build-release.sh &&
         deploy/scripts/build.sh --build-tests
 }
@@ -72,7 +73,7 @@ run_worlds() {
     return "$status"
 }
 
-# Takeover times depend on the machine, so they are left to `make bench`.
+# Takeover times depend on the machine, so check them in the report of `make bench`.
 run_drills() {
     timeout --foreground --signal=KILL 1h "$lab" drill all --no-takeover-limit "$@"
 }
@@ -128,7 +129,7 @@ print_summary() {
 
 commit=$(git rev-parse --short=12 HEAD) || exit
 if [[ -n $(git status --porcelain) ]]; then
-    commit+=-modified
+    commit+=+$(git diff HEAD | sha256sum | cut --characters 1-8)
 fi
 
 should_build=true

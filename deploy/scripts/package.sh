@@ -5,7 +5,7 @@
 #
 #   deploy/scripts/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
 #
-# WXKEEPER_VERSION overrides the package's version.
+# PROGRAM must have been built in this checkout, because the SBOM describes the local dependencies.
 set -euo pipefail
 shopt -s inherit_errexit
 given_program=${1:+$(realpath "$1")}
@@ -110,7 +110,7 @@ mkdir -p "$work"
 install --strip "${given_program:-.build/release/wxkeeper}" "$program"
 check_contents
 
-version=${WXKEEPER_VERSION:-$("$program" --version)}
+version=$("$program" --version)
 architecture=$(dpkg --print-architecture)
 deploy/scripts/components.sh licenses >"$work/THIRD-PARTY-LICENSES"
 deploy/scripts/components.sh sbom "$program" >"$work/sbom.cdx.json"

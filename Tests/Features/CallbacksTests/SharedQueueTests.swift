@@ -71,11 +71,12 @@ import Testing
         }
     }
 
-    @Test func `a backlog from a larger budget leaves another subscriber its share`() async throws {
+    @Test func `backlogs from a larger budget leave another subscriber its share`() async throws {
         try await withRedisStore { store, _ in
             let before = SharedQueue(in: store.session, name: "events") { RedisBudget(totalBytes: 4 << 20) }
             let after = SharedQueue(in: store.session, name: "events") { RedisBudget(totalBytes: 1 << 20) }
             _ = try await fill(before, for: crm)
+            _ = try await fill(before, for: Subscriber.ID(app: crm.app, name: "other"))
 
             // The share is 192 KB, and an event counts as 1387 bytes.
             #expect((135...141).contains(try await fill(after, for: bot)))

@@ -163,8 +163,10 @@ local function isWithinShare(queue, bytes, share)
   return isEmpty or size(TOTAL) + bytes <= budget / 2 or size(queue.name) + bytes <= share
 end
 
--- No queue can grow beyond half of the budget, so what it holds above that was queued under a larger budget.
+-- The part of the backlogs that was queued under a larger budget. We can tell if the total exceeds the budget, or one
+-- queue exceeds half of it.
 local function inheritedBytes()
+  if size(TOTAL) > budget then return size(TOTAL) - budget / 2 end
   local maxQueueBytes, excess = budget / 2, 0
   for _, name in ipairs(redis.call('ZRANGEBYSCORE', sizesKey, digits(maxQueueBytes), '+inf')) do
     if name ~= TOTAL then excess = excess + size(name) - maxQueueBytes end
@@ -250,7 +252,7 @@ end
 
 function scripts.useSignature(signature, signatureWithBody)
   if hasReceipt('signature', signature) then return hasReceipt('signature', signatureWithBody) and 1 or 0 end
-  if makeRoom(2 * RECEIPT_BYTES) then
+  if makeRoom(2 * RECEIPT_BYTES - inheritedBytes()) then
     addReceipt('signature', signature)
     addReceipt('signature', signatureWithBody)
   end
@@ -290,7 +292,7 @@ function scripts.settle()
     elseif contains(queue, id) then
       remove(queue, id)
       addReceipt(name, id)
-    elseif makeRoom(RECEIPT_BYTES) then
+    elseif makeRoom(RECEIPT_BYTES - inheritedBytes()) then
       addReceipt(name, id)
     end
   end

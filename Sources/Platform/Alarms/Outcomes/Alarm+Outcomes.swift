@@ -46,9 +46,8 @@ extension FailingSeries {
 
     /// Sorts the most serious first, in the same order on every node.
     fileprivate var rank: (Priority, String) {
-        let name = [programID, series.kind.rawValue, series.app, series.resource].compactMap(\.self).joined(
-            separator: " "
-        )
+        let parts = [programID, series.kind.rawValue, series.app, series.resource]
+        let name = parts.compactMap(\.self).joined(separator: " ")
         if isDueForWebhook { return (.dueForWebhook, name) }
         return (series.isConclusive ? .conclusive : .inconclusive, name)
     }

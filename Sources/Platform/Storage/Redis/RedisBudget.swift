@@ -77,7 +77,7 @@ package struct RedisBudgetPolicy {
         }
         maxMemory = memory.limit
 
-        // Twice the budget leaves the tokens a margin once we have filled it again.
+        // Require twice the budget, so that tokens still have room after the features have used theirs.
         let hasRoom = memory.limit.map { memory.used <= $0 - 2 * fullBytes } ?? false
         if isLimitRemoved || hasRoom {
             reducedBytes = nil

@@ -13,6 +13,8 @@ import Threads
 struct SecretRotation: Service {
     private let rotator: SecretRotator
     /// During a rotation the rotator waits for the disk, which must not block the cooperative pool.
+    ///
+    /// Nil otherwise, because the rotator then writes only at startup and shutdown.
     private let thread: TaskThread?
 
     /// Returns nil on a single node.
