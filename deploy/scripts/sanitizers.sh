@@ -23,7 +23,6 @@ run_tests() {
 
 find_races() {
     local library=$PWD/.build/mutex-for-tsan.so
-    mkdir -p .build
     clang -O1 -Wall -Werror -shared -fPIC -o "$library" deploy/scripts/mutex-for-tsan.c
     TSAN_OPTIONS=halt_on_error=1 run_tests thread "$server_modules|WeChatAPI" "$library"
 }
@@ -34,7 +33,11 @@ find_bad_accesses() {
 
 # These tests reach libcrypto, hiredis and libcurl.
 find_leaks() {
-    ASAN_OPTIONS=detect_leaks=1 run_tests address 'Basics|Storage|KeeperStore|WeChatAPI'
+    # Foundation leaks a buffer when a test reads an empty file.
+    local suppressions=$PWD/.build/known-leaks
+    echo 'leak:readBytesFromFile' >"$suppressions"
+    ASAN_OPTIONS=detect_leaks=1 LSAN_OPTIONS="suppressions='$suppressions'" \
+        run_tests address 'Basics|Storage|KeeperStore|WeChatAPI'
 }
 
 if (($# == 0)); then
@@ -42,6 +45,7 @@ if (($# == 0)); then
 fi
 
 deploy/scripts/install.sh
+mkdir -p .build
 for name in "$@"; do
     case $name in
     thread) find_races ;;
