@@ -80,12 +80,15 @@ import Testing
     @Test func `repeated rejections are counted but do not fill the log`() async throws {
         try await TestServer.withRecording { node in
             let connection = try await node.connect()
+            let start = ContinuousClock.now
             for _ in 0..<1200 {
                 _ = try await connection.send(http("GET /cgi-bin/user/get?access_token=bot-key"))
             }
+            // After the first thousand, one rejection is logged each second.
+            let limit = 1001 + Int(start.duration(to: .now).components.seconds)
 
             _ = try await node.usage(atLeast: 1200)
-            #expect(try await node.calls(atLeast: 1000, "?limit=2000").calls.count < 1100)
+            #expect(try await node.calls(atLeast: 1000, "?limit=2000").calls.count <= limit)
         }
     }
 
