@@ -10,7 +10,7 @@ package struct Certificate: Sendable {
     /// The certificate is self-signed unless you pass an `authority`.
     ///
     /// `names` is the `subjectAltName`, and `name` is both the common name and the file name. `isExpired` creates a
-    /// self-signed certificate that expired a day ago.
+    /// self-signed certificate that has just expired.
     package static func make(
         for names: String = "DNS:localhost,IP:127.0.0.1",
         in sandbox: Sandbox,
@@ -32,8 +32,10 @@ package struct Certificate: Sendable {
         try await ProcessResult(running: "openssl", request).checked()
 
         if isExpired {
-            let backdate = ["x509", "-in", path, "-signkey", keyPath, "-days", "-1", "-out", path]
-            try await ProcessResult(running: "openssl", backdate).checked()
+            // Recent versions of OpenSSL reject negative days. With zero, it is valid only for the current second.
+            let expire = ["x509", "-in", path, "-signkey", keyPath, "-days", "0", "-out", path]
+            try await ProcessResult(running: "openssl", expire).checked()
+            try await Task.sleep(for: .seconds(1))
         }
         return Certificate(path: path, keyPath: keyPath)
     }
