@@ -145,6 +145,17 @@ package protocol NodeAPI: Sendable {
 }
 
 extension NodeAPI {
+    /// The other nodes that are up, according to either the heartbeats or the roster.
+    ///
+    /// The heartbeats alone omit a node that has joined since our last tick, for as long as a store outage lasts. If
+    /// this node started during the outage, they omit all the others.
+    package var runningPeers: [Member] {
+        let state = state
+        let present = state.peers.map(\.name) + [state.me.name]
+        let onlyInRoster = members.filter { $0.state == .up && !present.contains($0.name) }
+        return state.peers + onlyInRoster.map(\.member)
+    }
+
     /// The members without a current heartbeat, sorted by name.
     ///
     /// This errs on the side of absence: it includes a node that `members` has not declared lost yet.

@@ -114,6 +114,7 @@ package final class NodeService: Sendable {
             weChat: weChat,
             peers: peers,
             inventories: inventories,
+            memberMonitor: memberMonitor,
             table: table,
             inbox: inbox,
             clock: clock
@@ -278,11 +279,11 @@ package final class NodeService: Sendable {
 
     private func watchOutcomes() async {
         await OutcomeMonitor(ledger: outcomes, peers: peers, table: table, directory: directory, board: alarms.board)
-            .run()
+            .run(runningPeers: { runningPeers })
     }
 
     private func compareInventories() async {
-        await inventories.run { comparison in
+        await inventories.run(runningPeers: { runningPeers }) { comparison in
             inbox.post(.event(.inventoriesCompared(comparison)))
         }
     }

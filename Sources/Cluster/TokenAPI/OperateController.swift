@@ -98,15 +98,15 @@ struct OperateController: Sendable {
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
 
-        let state = node.state
-        for peer in state.peers {
+        let name = node.state.me.name
+        for peer in node.runningPeers {
             do {
                 try await node.ping(peer)
             } catch {
-                throw APIError(.badGateway, .cannotForward(from: state.me.name, cause: error))
+                throw APIError(.badGateway, .cannotForward(from: name, cause: error))
             }
         }
-        return Response(json: ["node": state.me.name])
+        return Response(json: ["node": name])
     }
 
     /// `POST /operate/remove-node`: removes a member that is not running.

@@ -75,6 +75,14 @@ import Testing
         try expectRoundTrip(of: PeerRequest.self, request)
     }
 
+    @Test func `the format of the recipient's name is stable`() throws {
+        let request = """
+            {"nonce": 1, "operation": {"inventory": {}}, "recipient": 2, "recipientName": "b",
+             "time": {"nanoseconds": 3}}
+            """
+        try expectRoundTrip(of: PeerRequest.self, request)
+    }
+
     @Test func `the labels for encrypting peer messages are stable`() throws {
         let request = #"{"nonce": 1, "operation": {"inventory": {}}, "recipient": 2, "time": {"nanoseconds": 3}}"#
         #expect(PeerRequest.purpose(in: "prod") == "peers prod")

@@ -22,6 +22,7 @@ import Testing
             request = PeerRequest(
                 operation: .refresh(RefreshRequest(app: blog, reason: .forced)),
                 recipient: node.status.me.incarnation,
+                recipientName: node.status.me.name,
                 time: PeerClock().now
             )
         }
@@ -79,10 +80,21 @@ import Testing
         }
     }
 
-    @Test func `a request for another incarnation is rejected`() async throws {
+    @Test func `a command for another incarnation is rejected`() async throws {
         try await TestCluster.run { cluster in
             var sender = Sender(to: try await cluster.start())
             sender.request.recipient -= 1
+
+            #expect(await sender.sendAndDecrypt() == .wrongRecipient)
+        }
+    }
+
+    @Test func `a query for another node is rejected`() async throws {
+        try await TestCluster.run { cluster in
+            var sender = Sender(to: try await cluster.start())
+            sender.request.operation = .inventoryDigest
+            sender.request.recipient -= 1
+            sender.request.recipientName = NodeName("another")
 
             #expect(await sender.sendAndDecrypt() == .wrongRecipient)
         }

@@ -64,17 +64,20 @@ import WeChatSimulator
         }
     }
 
+    /// Node b restarts during the outage, so it has seen no heartbeats, and the others know only its previous process.
     @Test func aKeyLeftOnOneNodeIsReportedEvenWithoutRedis() async throws {
         try await withCluster {
             $0.clients = [Self.shop]
         } do: { cluster in
             try await cluster.waitUntilAllNodesShow(#""name":"c""#)
             await cluster.redis.stop()
+            try await cluster.nodes[1].stop()
+            try await cluster.nodes[1].start()
 
-            for node in cluster.nodes where node.name != "c" {
+            for node in cluster.nodes where node.name != "b" {
                 try node.reload(replacing: "  - " + Self.shop, with: "")
             }
-            try await cluster.waitUntilAllNodesShow("client shop is configured on node c")
+            try await cluster.waitUntilAllNodesShow("client shop is configured on node b")
         }
     }
 

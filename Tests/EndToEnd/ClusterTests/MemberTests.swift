@@ -22,6 +22,25 @@ import Testing
         }
     }
 
+    @Test func aNodeThatRestartsWithoutRedisIsNotMistakenForAStoppedOne() async throws {
+        try await withCluster {
+            $0.nodes = 2
+            $0.hasRelays = true
+        } do: { cluster in
+            let admin = cluster.admin(0)
+            let cutOff = cluster.nodes[1]
+            try await cutOff.stop()
+            cutOff.relays[.redis]?.cut()
+            try await cutOff.start()
+            try await eventually(admin, shows: "node b stopped")
+
+            let revocation = try await admin.send("DELETE", "/admin/clients/lab")
+            #expect(revocation["pending"] == #"["b"]"#)
+            let removal = try await admin.post("/operate/remove-node", ["node": "b"])
+            #expect(removal.status == 409)
+        }
+    }
+
     @Test func aCrashIsCalledACrashAfterRelease() async throws {
         try await withCluster {
             $0.nodes = 2

@@ -18,10 +18,10 @@ struct OutcomeMonitor {
     let board: AlarmBoard
 
     /// Runs until the task is cancelled.
-    func run() async {
+    func run(runningPeers: () -> [Member]) async {
         var detector = FailureDetector()
         while await Task.pause(for: Self.period) {
-            var tables = await peerTables()
+            var tables = await peerTables(from: runningPeers())
             ledger.update(following: Array(tables.values))
             tables[table.node.me.name] = ledger.table
 
@@ -32,9 +32,9 @@ struct OutcomeMonitor {
         }
     }
 
-    private func peerTables() async -> [NodeName: OutcomeTable] {
+    private func peerTables(from nodes: [Member]) async -> [NodeName: OutcomeTable] {
         await withTaskGroup(of: (NodeName, OutcomeTable?).self) { group in
-            for node in table.node.peers {
+            for node in nodes {
                 group.addTask { [peers] in (node.name, await peers.outcomes(of: node)) }
             }
             var tables: [NodeName: OutcomeTable] = [:]

@@ -8,7 +8,7 @@ import WeChatAPI
 /// The result of a committed change, as reported to the administrator.
 package struct ChangeReceipt: Sendable {
     package let commit: Registrar.Commit
-    /// The live nodes that have not confirmed the change.
+    /// The nodes that may be running and have not confirmed the change.
     ///
     /// They apply it as soon as they reach the store.
     package let pending: [NodeName]
@@ -19,11 +19,14 @@ struct ChangeCoordinator: Sendable {
     private static let weChatTimeout = Duration.seconds(5)
     private static let peerTimeout = Duration.seconds(2)
     private static let tickTimeout = Duration.seconds(1)
+    /// Limits the descriptors that a change uses, because the roster may list many nodes that are long gone.
+    private static let maxAbsentNodesToAsk = 8
 
     let registrar: Registrar
     let weChat: WeChatAPI
     let peers: PeerClient
     let inventories: InventoryMonitor
+    let memberMonitor: MemberMonitor
     let table: ReadTable
     let inbox: LoopInbox
     let clock: NodeClock
@@ -99,15 +102,22 @@ struct ChangeCoordinator: Sendable {
     private func pendingPeers(_ change: Change) async -> [NodeName] {
         guard let header = change.entries.last?.header else { return [] }
         let node = await stateAfterNextTick()
+        let present = node.peers.map(\.name) + [node.me.name]
+        let absent = memberMonitor.members.filter { !present.contains($0.name) }.sorted { $0.silence < $1.silence }
+        let asked = node.peers + absent.prefix(Self.maxAbsentNodesToAsk).map(\.member)
+        let notAsked = absent.dropFirst(Self.maxAbsentNodesToAsk)
+
         return await withTaskGroup(of: NodeName?.self) { group in
-            for other in node.members where other.member.name != node.me.name {
+            for other in asked {
                 group.addTask {
-                    let isSettled = await withTimeout(Self.peerTimeout) { await isUpToDateOrDown(other, for: header) }
-                    return isSettled == true ? nil : other.member.name
+                    let isSettled = await withTimeout(Self.peerTimeout) {
+                        await isUpToDateOrDown(other, hasHeartbeat: present.contains(other.name), for: header)
+                    }
+                    return isSettled == true ? nil : other.name
                 }
             }
 
-            var pending: [NodeName] = []
+            var pending = notAsked.map(\.name)
             for await case let name? in group {
                 pending.append(name)
             }
@@ -128,11 +138,11 @@ struct ChangeCoordinator: Sendable {
 
     /// Whether the node has applied the change or is known to be down.
     ///
-    /// A node that is listed as missing may just have lost its connection to the store, and could still accept a
-    /// revoked key.
-    private func isUpToDateOrDown(_ other: SeenMember, for header: RegistryEntry.Header) async -> Bool {
-        if await peers.hasApplied(header, at: other.member, timeout: Self.peerTimeout) { return true }
-        guard other.isMissing else { return false }
-        return await peers.isDown(other.member, timeout: Self.peerTimeout)
+    /// A node without a heartbeat may just be cut off from the store, and could still accept a revoked key. That
+    /// includes a stopped node, which may have started again.
+    private func isUpToDateOrDown(_ other: Member, hasHeartbeat: Bool, for header: RegistryEntry.Header) async -> Bool {
+        if await peers.hasApplied(header, at: other, timeout: Self.peerTimeout) { return true }
+        if hasHeartbeat { return false }
+        return await peers.isDown(other, timeout: Self.peerTimeout)
     }
 }

@@ -62,15 +62,16 @@ final class InventoryMonitor: Sendable {
     }
 
     /// Compares once a second until the task is cancelled, and calls `report` whenever the result has changed.
-    func run(report: (Comparison) -> Void) async {
+    func run(runningPeers: () -> [Member], report: (Comparison) -> Void) async {
         var findings: [NodeName: Finding] = [:]
         var reported: [Difference] = []
 
         while await Task.pause(for: Self.period) {
             let node = table.node
-            findings = await compareWithPeers(of: node, previous: findings)
+            let others = runningPeers()
+            findings = await compareAll(others, hasHeartbeats: !node.isStoreUnavailable, previous: findings)
 
-            let differences = node.peers.flatMap { findings[$0.name]?.differences ?? [] }
+            let differences = others.flatMap { findings[$0.name]?.differences ?? [] }
             if differences != reported {
                 report(Comparison(differences, on: node.me.name))
                 reported = differences
@@ -79,15 +80,15 @@ final class InventoryMonitor: Sendable {
     }
 
     /// Asks all peers concurrently, so that several unresponsive peers cost only one timeout.
-    private func compareWithPeers(of node: NodeState, previous: [NodeName: Finding]) async -> [NodeName: Finding] {
+    private func compareAll(
+        _ others: [Member],
+        hasHeartbeats: Bool,
+        previous: [NodeName: Finding]
+    ) async -> [NodeName: Finding] {
         await withTaskGroup(of: Finding?.self) { group in
-            for peer in node.peers {
+            for peer in others {
                 group.addTask {
-                    await self.compare(
-                        with: peer,
-                        hasHeartbeats: !node.isStoreUnavailable,
-                        previous: previous[peer.name]
-                    )
+                    await self.compare(with: peer, hasHeartbeats: hasHeartbeats, previous: previous[peer.name])
                 }
             }
 

@@ -101,7 +101,12 @@ struct PeerClient: Sendable {
         var theirTime = clock.now
 
         for _ in 1...Self.maxAttempts {
-            let request = PeerRequest(operation: operation, recipient: node.incarnation, time: theirTime)
+            let request = PeerRequest(
+                operation: operation,
+                recipient: node.incarnation,
+                recipientName: node.name,
+                time: theirTime
+            )
             let response = try await post(request, to: node, timeout: timeout)
 
             guard let reply: PeerRequest.Reply = keyring.decryptJSON(response.text, context: request.replyContext)

@@ -5,8 +5,8 @@ import KeeperRegistry
 /// A request from one node to another, sent with `POST /internal/refresh`.
 ///
 /// Both the request and the reply are encrypted, so another program on the recipient's address can neither read the
-/// request nor forge a reply. Replays fail too: a request is accepted only once, and only by its intended recipient.
-/// A reply can be decrypted only for its own request.
+/// request nor forge a reply. Replays fail too: a request is accepted only by its intended recipient, and only once
+/// per process. A reply can be decrypted only for its own request.
 ///
 /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 struct PeerRequest: Codable {
@@ -52,12 +52,26 @@ struct PeerRequest: Codable {
 
     var operation: Operation
     var recipient: Incarnation
+    /// Nil in a request from an older version.
+    var recipientName: NodeName?
     /// The sender's estimate of the recipient's `PeerClock`.
     var time: Instant
     var nonce = UInt64.random(in: 0 ... .max)
 
     /// The context in which the reply to this request is encrypted.
     var replyContext: String { "reply \(nonce)" }
+
+    /// Whether `node` is the intended recipient.
+    ///
+    /// A query also applies to a later process of the same node, because the sender cannot learn of a restart while
+    /// either of them is cut off from the store. A command does not, or it could be replayed after the restart.
+    func isAddressed(to node: Member) -> Bool {
+        if recipient == node.incarnation { return true }
+        switch operation {
+        case .inventory, .inventoryDigest, .outcomes: return recipientName == node.name
+        case .refresh, .stepDown, .catchUp: return false
+        }
+    }
 
     /// The label that both sides use to derive their keyring.
     static func purpose(in cluster: String) -> String { "peers \(cluster)" }

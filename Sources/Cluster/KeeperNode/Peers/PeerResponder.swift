@@ -33,7 +33,7 @@ package final class PeerResponder: Sendable {
     /// Returns the encrypted reply, or nil if the request is a replay or did not come from a node in this cluster.
     package func respond(to body: [UInt8]) async -> [UInt8]? {
         guard let request = decrypt(body) else { return nil }
-        guard request.recipient == node.state.me.incarnation else { return encrypt(.wrongRecipient, for: request) }
+        guard request.isAddressed(to: node.state.me) else { return encrypt(.wrongRecipient, for: request) }
 
         let now = clock.now
         let validTimes = (now - Self.tolerance)...(now + Self.tolerance)
