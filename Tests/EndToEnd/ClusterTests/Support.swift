@@ -109,6 +109,17 @@ extension Cluster {
         }
     }
 
+    /// Waits until every node has seen a heartbeat from each of the others.
+    ///
+    /// A name in `/status` may come from the roster, but only a heartbeat carries the start time.
+    func waitForHeartbeats() async throws {
+        for node in nodes {
+            try await eventually("node \(node.name) has seen every heartbeat") {
+                try await node.http.get("/status").text.ranges(of: "started_at").count == nodes.count
+            }
+        }
+    }
+
     /// Expects that `body` does not affect reads and causes at most `rotations` rotations.
     func expectNoClientImpact(
         rotations: Int = 0,
