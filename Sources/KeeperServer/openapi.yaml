@@ -1101,7 +1101,7 @@ components:
         rotations_today: { type: integer }
     Names: { type: [array, "null"], items: { type: string } }
     Source: { type: string, enum: [file, api] }
-    Pending: { type: array, items: { type: string }, description: The live nodes that have not confirmed the change. }
+    Pending: { type: array, items: { type: string }, description: The nodes that have not confirmed the change. }
     Origin:
       type: object
       required: [source]

@@ -147,8 +147,7 @@ package protocol NodeAPI: Sendable {
 extension NodeAPI {
     /// The other nodes that are up, according to either the heartbeats or the roster.
     ///
-    /// The heartbeats alone omit a node that has joined since our last tick, for as long as a store outage lasts. If
-    /// this node started during the outage, they omit all the others.
+    /// The list of heartbeats freezes during a store outage, and is empty if this node started during it.
     package var runningPeers: [Member] {
         let state = state
         let present = state.peers.map(\.name) + [state.me.name]

@@ -19,7 +19,9 @@ struct ChangeCoordinator: Sendable {
     private static let weChatTimeout = Duration.seconds(5)
     private static let peerTimeout = Duration.seconds(2)
     private static let tickTimeout = Duration.seconds(1)
-    /// Limits the descriptors that a change uses, because the roster may list many nodes that are long gone.
+    /// Limits the connections that a change opens, because the roster may list many nodes that are long gone.
+    ///
+    /// The nodes that we do not ask count as pending.
     private static let maxAbsentNodesToAsk = 8
 
     let registrar: Registrar
