@@ -1,6 +1,8 @@
 import CurlClient
+import KeeperCore
 import TestSupport
 import Testing
+import WeChatSimulator
 
 @Suite(.serialized) struct MemberTests {
     @Test func aStoppedNodeIsRememberedUntilItIsRemoved() async throws {
@@ -38,6 +40,28 @@ import Testing
             #expect(revocation["pending"] == #"["b"]"#)
             let removal = try await admin.post("/operate/remove-node", ["node": "b"])
             #expect(removal.status == 409)
+        }
+    }
+
+    @Test func aNodeWithoutRedisGetsANewClassicTokenFromAPeerThatHasRestarted() async throws {
+        try await withCluster {
+            $0.nodes = 2
+            $0.hasRelays = true
+            $0.apps = [LabApp(classic, .classic)]
+            $0.overlap = .seconds(10)
+        } do: { cluster in
+            try await cluster.waitForHeartbeats()
+            let leader = try await cluster.leader()
+            let cutOff = try await cluster.follower()
+            let oldToken = try await cluster.token(of: classic)
+            cutOff.relays[.redis]?.cut()
+            try await leader.stop()
+            try await leader.start()
+
+            try await leader.http.forceRefresh(classic) { cluster.wechat.token(of: classic) != oldToken }
+
+            let newToken = try #require(cluster.wechat.token(of: classic))
+            try await eventually(cutOff.http, shows: newToken, at: "/token?appid=\(classic)")
         }
     }
 

@@ -22,6 +22,15 @@ struct PeerRequest: Codable {
         /// The sender has written this entry to the store, and is waiting for the recipient to apply it.
         case catchUp(RegistryEntry.Header)
 
+        /// Whether the sender only wants information, so that repeating the request is harmless.
+        var isQuery: Bool {
+            switch self {
+            case .inventory, .inventoryDigest, .outcomes: true
+            case .refresh(let request): request.reason == .lookup
+            case .stepDown, .catchUp: false
+            }
+        }
+
         /// The maximum reply size.
         ///
         /// An inventory can have 30,000 apps and clients, at up to 250 bytes each.
@@ -67,10 +76,7 @@ struct PeerRequest: Codable {
     /// either of them is cut off from the store. A command does not, or it could be replayed after the restart.
     func isAddressed(to node: Member) -> Bool {
         if recipient == node.incarnation { return true }
-        switch operation {
-        case .inventory, .inventoryDigest, .outcomes: return recipientName == node.name
-        case .refresh, .stepDown, .catchUp: return false
-        }
+        return operation.isQuery && recipientName == node.name
     }
 
     /// The label that both sides use to derive their keyring.

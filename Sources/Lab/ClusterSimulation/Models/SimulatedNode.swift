@@ -286,8 +286,9 @@ final class SimulatedNode {
         }
         guard canReachPeers, peer.canReachPeers else { return }
 
-        // A forwarded request is encrypted for one specific process.
-        guard peer.core.state.me.incarnation == forward.node.incarnation else {
+        // A restarted node accepts only lookups that were meant for its previous process. See `PeerRequest`.
+        let isSameProcess = peer.core.state.me.incarnation == forward.node.incarnation
+        guard isSameProcess || forward.request.reason == .lookup else {
             request.complete(with: nil, after: world.latency())
             return
         }
