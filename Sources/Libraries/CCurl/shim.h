@@ -45,6 +45,13 @@ static inline long ccurl_content_length(CURL *handle) {
     return length;
 }
 
+/// The `errno` of the last failed attempt to connect, or 0.
+static inline long ccurl_connect_error(CURL *handle) {
+    long error = 0;
+    curl_easy_getinfo(handle, CURLINFO_OS_ERRNO, &error);
+    return error;
+}
+
 /// Returns the header after `previous`, or the first header if it is NULL. The result is valid until the next call.
 static inline struct curl_header *ccurl_next_header(CURL *handle, struct curl_header *previous) {
     return curl_easy_nextheader(handle, CURLH_HEADER, -1, previous);

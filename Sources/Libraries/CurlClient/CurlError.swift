@@ -5,7 +5,9 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
     package enum Cause: Sendable {
         /// The server or proxy host name could not be resolved.
         case name
-        /// No TCP connection could be made.
+        /// The host refused the TCP connection, which usually means that nothing is listening on the port.
+        case refused
+        /// No TCP connection could be made for another reason, such as a missing route or a timeout.
         case connection
         /// The TLS handshake failed, or the certificate is not trusted.
         case tls

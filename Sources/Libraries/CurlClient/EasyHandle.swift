@@ -88,6 +88,9 @@ import Glibc
         return length >= 0 ? length : nil
     }
 
+    /// Whether the last failed attempt to connect ended with "connection refused".
+    var wasConnectionRefused: Bool { unsafe ccurl_connect_error(pointer) == ECONNREFUSED }
+
     /// The headers of the final response, except those with an invalid name.
     var responseHeaders: [CurlResponse.Header] {
         var headers: [CurlResponse.Header] = []

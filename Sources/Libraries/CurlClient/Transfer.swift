@@ -286,6 +286,8 @@ final class Transfer: @unchecked Sendable {
         case CURLE_OPERATION_TIMEDOUT:
             // A timeout before the deadline must be the connect timeout.
             return .now >= deadline ? .deadline : .connection
+        case CURLE_COULDNT_CONNECT where handle.wasConnectionRefused:
+            return .refused
         case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY:
             return .name
         case CURLE_SSL_CONNECT_ERROR, CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CIPHER:

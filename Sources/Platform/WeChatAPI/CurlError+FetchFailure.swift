@@ -17,7 +17,7 @@ extension CurlError {
     /// What the error says about this node's route to WeChat.
     var contact: Contact {
         switch cause {
-        case .name, .connection, .tls, .deadline, .response: .failed
+        case .name, .refused, .connection, .tls, .deadline, .response: .failed
         case .tooLarge: .reached
         case .cancelled, .busy, .request: .untried
         }

@@ -6,8 +6,14 @@ package enum AdminPhrase {
     package static func pending(nodes: [String]) -> Localized {
         let list = nodes.joined(separator: ", ")
         return Localized(
-            en: "not yet confirmed by \(list); a node keeps using the old keys and settings until it reaches Redis",
-            zh: "以下节点尚未确认：\(list)。它们连上 Redis 后会自动同步，在此之前仍使用旧的密钥和配置"
+            en: """
+                not yet confirmed by \(list); a node keeps using the old keys and settings until it reaches Redis. \
+                If a node is retired, run `wxkeeper node remove NAME`
+                """,
+            zh: """
+                以下节点尚未确认：\(list)。它们连上 Redis 后会自动同步，在此之前仍使用旧的密钥和配置。\
+                如果节点已永久下线，请执行 `wxkeeper node remove 节点名`
+                """
         )
     }
 

@@ -132,6 +132,23 @@ import WeChatSimulator
         }
     }
 
+    @Test func anAbsentNodeWithNoRouteToItIsListedAsPending() async throws {
+        try await withCluster {
+            $0.nodes = 2
+        } do: { cluster in
+            let node = cluster.nodes[1]
+            // The kernel fails a TCP connection to a multicast address at once, with "network is unreachable".
+            try node.configure(replacing: "advertise: http://127.0.0.1", with: "advertise: http://224.0.0.1")
+            try await node.stop()
+            try await node.start()
+            try await eventually(cluster.admin(0), shows: "224.0.0.1")
+            try await node.stop()
+            try await eventually(cluster.admin(0), shows: "node b stopped")
+
+            #expect(try await cluster.admin(0).send("DELETE", "/admin/clients/lab")["pending"] == #"["b"]"#)
+        }
+    }
+
     @Test func aClusterWithAnAdminAndNoAppsIsHealthy() async throws {
         try await withCluster {
             $0.nodes = 1

@@ -26,7 +26,7 @@ struct CurlClientTests {
     @Test func `a refused connection means that nothing was sent`() async throws {
         let request = try makeRequest(to: closedPort)
         let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
-        #expect(error?.cause == .connection)
+        #expect(error?.cause == .refused)
         #expect(error?.wasSent == false)
     }
 

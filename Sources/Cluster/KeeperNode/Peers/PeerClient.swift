@@ -82,14 +82,14 @@ struct PeerClient: Sendable {
 
     /// Whether nothing is listening on the node's address.
     ///
-    /// Returns false if that is unknown, for example after a timeout.
+    /// Returns false if that is unknown, for example after a timeout or if there is no route to its host.
     func isDown(_ node: Member, timeout: Duration) async -> Bool {
         guard let url = try? HTTPURL(node.address + "/livez") else { return false }
         do {
             _ = try await CurlClient.shared.send(CurlRequest(url, caFile: caFile), timeout: timeout)
             return false
         } catch {
-            return error.cause == .connection
+            return error.cause == .refused
         }
     }
 
