@@ -115,6 +115,16 @@ package protocol NodeAPI: Sendable {
     /// While the store is unavailable, this is what the node last knew.
     var members: [MemberStatus] { get }
 
+    /// The other nodes that are up, according to either the heartbeats or the roster.
+    ///
+    /// The list of heartbeats freezes during a store outage, and is empty if this node started during it.
+    var runningPeers: [Member] { get }
+
+    /// The members that are not up or have no current heartbeat, sorted by name.
+    ///
+    /// This errs on the side of absence: it includes a node that `members` has not declared lost yet.
+    var absentMembers: [NodeName] { get }
+
     /// The nodes that were removed and have not started since.
     var removedMembers: Set<NodeName> { get }
 
@@ -142,24 +152,4 @@ package protocol NodeAPI: Sendable {
 
     /// Waits up to two seconds for this node to apply another node's change, and returns whether it did.
     func catchUp(with header: RegistryEntry.Header) async -> Bool
-}
-
-extension NodeAPI {
-    /// The other nodes that are up, according to either the heartbeats or the roster.
-    ///
-    /// The list of heartbeats freezes during a store outage, and is empty if this node started during it.
-    package var runningPeers: [Member] {
-        let state = state
-        let present = state.peers.map(\.name) + [state.me.name]
-        let onlyInRoster = members.filter { $0.state == .up && !present.contains($0.name) }
-        return state.peers + onlyInRoster.map(\.member)
-    }
-
-    /// The members without a current heartbeat, sorted by name.
-    ///
-    /// This errs on the side of absence: it includes a node that `members` has not declared lost yet.
-    package var absentMembers: [NodeName] {
-        let present = state.peers.map(\.name) + [state.me.name]
-        return members.filter { $0.state != .up || !present.contains($0.name) }.map(\.name)
-    }
 }

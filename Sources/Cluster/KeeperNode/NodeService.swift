@@ -96,7 +96,6 @@ package final class NodeService: Sendable {
             clock: clock,
             logger: logger
         )
-        inventories = InventoryMonitor(initial.registry.file, peers: peers, table: table)
         memberMonitor = MemberMonitor(
             store: roster,
             table: table,
@@ -106,6 +105,7 @@ package final class NodeService: Sendable {
             processDetails: processDetails,
             clock: clock
         )
+        inventories = InventoryMonitor(initial.registry.file, peers: peers, memberMonitor: memberMonitor, table: table)
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
@@ -278,12 +278,19 @@ package final class NodeService: Sendable {
     }
 
     private func watchOutcomes() async {
-        await OutcomeMonitor(ledger: outcomes, peers: peers, table: table, directory: directory, board: alarms.board)
-            .run(runningPeers: { runningPeers })
+        let monitor = OutcomeMonitor(
+            ledger: outcomes,
+            peers: peers,
+            memberMonitor: memberMonitor,
+            table: table,
+            directory: directory,
+            board: alarms.board
+        )
+        await monitor.run()
     }
 
     private func compareInventories() async {
-        await inventories.run(runningPeers: { runningPeers }) { comparison in
+        await inventories.run { comparison in
             inbox.post(.event(.inventoriesCompared(comparison)))
         }
     }
@@ -301,13 +308,15 @@ extension NodeService: NodeAPI {
     package var measurements: NodeMetrics { reporter.measurements.withLock { $0 } }
 
     package var members: [MemberStatus] { memberMonitor.members }
+    package var runningPeers: [Member] { memberMonitor.runningPeers }
+    package var absentMembers: [NodeName] { memberMonitor.absent }
     package var removedMembers: Set<NodeName> { memberMonitor.removed }
     package var registryState: Registrar.State { registrar.state }
 
     package var me: Member {
         var me = table.node.me
-        me.inventoryDigest = inventories.digest
         processDetails.fillIn(&me)
+        me.inventoryDigest = inventories.digest
         return me
     }
 
@@ -339,6 +348,11 @@ extension NodeService: NodeAPI {
     }
 
     package func stepDown(for client: String) async -> StepDownOutcome {
+        if table.node.stepDownRejection(at: clock.now) == .noPeer {
+            // A peer may have joined since the last tick.
+            await inbox.tick(at: clock.now)
+        }
+
         let start = clock.now
         if let rejection = table.node.stepDownRejection(at: start) { return rejection }
 
@@ -371,7 +385,7 @@ extension NodeService: NodeAPI {
     }
 
     package func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
-        try await changes.make(request, absentMembers: absentMembers)
+        try await changes.make(request)
     }
 
     package func catchUp(with header: RegistryEntry.Header) async -> Bool {

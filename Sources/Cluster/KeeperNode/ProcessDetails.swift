@@ -21,6 +21,10 @@ final class ProcessDetails: Sendable {
         secrets.withLock { $0 = use }
     }
 
+    /// Copies the details into `member`.
+    ///
+    /// Call this before reading the inventory digest. A reload changes the digest first and its time last, so the
+    /// opposite order could pair the new time with the old digest.
     func fillIn(_ member: inout Member) {
         member.version = version
         member.secrets = secrets.withLock { $0 }

@@ -193,7 +193,6 @@ import WeChatSimulator
 
             let follower = try await cluster.start("b")
             try await follower.waitForCredential()
-            try await eventually("a peer") { leader.service.state.members.count == 2 }
 
             #expect(await follower.service.stepDown(for: "ops").otherLeader == NodeName("a"))
             #expect(await leader.service.stepDown(for: "ops").successor == NodeName("b"))

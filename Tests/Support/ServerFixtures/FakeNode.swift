@@ -199,6 +199,8 @@ final class FakeNode: NodeAPI {
     }
 
     var members: [MemberStatus] { state.members.map { MemberStatus($0.member, state: $0.isMissing ? .lost : .up) } }
+    var runningPeers: [Member] { state.peers }
+    var absentMembers: [NodeName] { members.filter { $0.state != .up }.map(\.name) }
     var removedMembers: Set<NodeName> { [] }
 
     func recordUnqueuedEvents(_ counts: [NodeName: Int]) {}

@@ -61,6 +61,9 @@ package struct NodeState: Sendable {
     /// The other nodes that were alive when the store last replied, and so could take over.
     package var peers: [Member] { members.filter { !$0.isMissing && $0.member.name != me.name }.map(\.member) }
 
+    /// Whether `name` is this node or one of its `peers`.
+    package func hasHeartbeat(from name: NodeName) -> Bool { name == me.name || peers.contains { $0.name == name } }
+
     /// Whether another process has recently sent a heartbeat under this node's name.
     package func hasDuplicateName(at now: Instant) -> Bool {
         guard let duplicateName else { return false }

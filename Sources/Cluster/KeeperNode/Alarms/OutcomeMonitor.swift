@@ -13,15 +13,16 @@ struct OutcomeMonitor {
 
     let ledger: OutcomeLedger
     let peers: PeerClient
+    let memberMonitor: MemberMonitor
     let table: ReadTable
     let directory: CurrentDirectory
     let board: AlarmBoard
 
     /// Runs until the task is cancelled.
-    func run(runningPeers: () -> [Member]) async {
+    func run() async {
         var detector = FailureDetector()
         while await Task.pause(for: Self.period) {
-            var tables = await peerTables(from: runningPeers())
+            var tables = await peerTables()
             ledger.update(following: Array(tables.values))
             tables[table.node.me.name] = ledger.table
 
@@ -32,9 +33,9 @@ struct OutcomeMonitor {
         }
     }
 
-    private func peerTables(from nodes: [Member]) async -> [NodeName: OutcomeTable] {
+    private func peerTables() async -> [NodeName: OutcomeTable] {
         await withTaskGroup(of: (NodeName, OutcomeTable?).self) { group in
-            for node in nodes {
+            for node in memberMonitor.runningPeers {
                 group.addTask { [peers] in (node.name, await peers.outcomes(of: node)) }
             }
             var tables: [NodeName: OutcomeTable] = [:]

@@ -18,11 +18,10 @@ package struct ChangeReceipt: Sendable {
 struct ChangeCoordinator: Sendable {
     private static let weChatTimeout = Duration.seconds(5)
     private static let peerTimeout = Duration.seconds(2)
-    private static let tickTimeout = Duration.seconds(1)
     /// Limits the connections that a change opens, because the roster may list many nodes that are long gone.
     ///
     /// The nodes that we do not ask count as pending.
-    private static let maxAbsentNodesToAsk = 8
+    private static let maxSilentNodesToAsk = 8
 
     let registrar: Registrar
     let weChat: WeChatAPI
@@ -33,14 +32,13 @@ struct ChangeCoordinator: Sendable {
     let inbox: LoopInbox
     let clock: NodeClock
 
-    func make(_ request: ChangeRequest, absentMembers: [NodeName]) async throws(ChangeRejection) -> ChangeReceipt {
+    func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
         if case .putApp = request.action {
             try await verifyNewSecret(in: request)
         }
         if case .importApp = request.action {
             // Report problems with the app itself first.
             _ = try await registrar.preview(request)
-            guard absentMembers.isEmpty else { throw .membersAbsent(absentMembers) }
             try await requireAgreement(about: request.item)
         }
 
@@ -83,13 +81,17 @@ struct ChangeCoordinator: Sendable {
         }
     }
 
-    /// Throws unless every peer's file has the same settings for the item as ours.
+    /// Throws unless every member is running, and its file has the same settings for the item as ours.
     ///
     /// Otherwise an import could silently replace a node's newer AppSecret with an older one.
     private func requireAgreement(about item: Inventory.Item) async throws(ChangeRejection) {
+        await inbox.tick(at: clock.now)
+        let absent = memberMonitor.absent
+        guard absent.isEmpty else { throw .membersAbsent(absent) }
+
         let ours = inventories.inventory.items[item]
         var differing: [NodeName] = []
-        for peer in await stateAfterNextTick().peers {
+        for peer in memberMonitor.runningPeers {
             guard let theirs = await peers.inventory(of: peer) else { throw .membersAbsent([peer.name]) }
             if theirs.items[item] != ours {
                 differing.append(peer.name)
@@ -103,17 +105,21 @@ struct ChangeCoordinator: Sendable {
     /// A change's entries reach a node together, so it is enough to ask about one of them.
     private func pendingPeers(_ change: Change) async -> [NodeName] {
         guard let header = change.entries.last?.header else { return [] }
-        let node = await stateAfterNextTick()
-        let present = node.peers.map(\.name) + [node.me.name]
-        let absent = memberMonitor.members.filter { !present.contains($0.name) }.sorted { $0.silence < $1.silence }
-        let asked = node.peers + absent.prefix(Self.maxAbsentNodesToAsk).map(\.member)
-        let notAsked = absent.dropFirst(Self.maxAbsentNodesToAsk)
+
+        // A node that starts after this tick reads the change before it listens, if it can reach the store.
+        await inbox.tick(at: clock.now)
+        let node = table.node
+        let silent = memberMonitor.members
+            .filter { !node.hasHeartbeat(from: $0.name) }
+            .sorted { $0.silence < $1.silence }
+        let asked = node.peers + silent.prefix(Self.maxSilentNodesToAsk).map(\.member)
+        let notAsked = silent.dropFirst(Self.maxSilentNodesToAsk)
 
         return await withTaskGroup(of: NodeName?.self) { group in
             for other in asked {
                 group.addTask {
                     let isSettled = await withTimeout(Self.peerTimeout) {
-                        await isUpToDateOrDown(other, hasHeartbeat: present.contains(other.name), for: header)
+                        await isUpToDateOrDown(other, hasHeartbeat: node.hasHeartbeat(from: other.name), for: header)
                     }
                     return isSettled == true ? nil : other.name
                 }
@@ -125,17 +131,6 @@ struct ChangeCoordinator: Sendable {
             }
             return pending.sorted()
         }
-    }
-
-    /// Waits for a fresh list of nodes, because the last tick may have missed a node that has just started.
-    ///
-    /// If a node is still not listed after the next tick, it will read the change before it starts listening.
-    private func stateAfterNextTick() async -> NodeState {
-        let start = clock.now
-        let state = await withTimeout(Self.tickTimeout) {
-            await inbox.send(.hintReceived, until: { $0.state.isConfirmed(since: start) })
-        }
-        return state ?? table.node
     }
 
     /// Whether the node has applied the change or is known to be down.

@@ -46,7 +46,6 @@ struct ActionPerformer: Sendable {
     /// Fills in the tick's node details, which the core does not have.
     private func addingShellState(to command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
-        // A reload records its time last, so read that first. Otherwise the new time could come with the old digest.
         processDetails.fillIn(&tick.member)
         tick.member.inventoryDigest = inventories.digest
         tick.member.problems = alarms.forHeartbeat

@@ -1,5 +1,6 @@
 import KeeperConfiguration
 import KeeperCore
+import Threads
 
 /// The `NodeLoop`'s input queue.
 ///
@@ -27,6 +28,8 @@ struct LoopInbox: Sendable {
         /// An entry for the history. It goes through the loop, because only the core can estimate the store's time.
         case operatorRequest(HistoryEntry)
     }
+
+    private static let tickTimeout = Duration.seconds(1)
 
     let inputs: AsyncStream<Input>
     private let continuation: AsyncStream<Input>.Continuation
@@ -57,6 +60,15 @@ struct LoopInbox: Sendable {
 
         guard post(.event(event, observer: observer, directory: directory)) else { return nil }
         return await updates.first(where: isDone)?.state
+    }
+
+    /// Makes the node read the store now, and waits up to a second for the result to reach the `ReadTable`.
+    ///
+    /// Use this to get a fresh list of peers, because the last tick may have missed a node that has just started.
+    func tick(at now: Instant) async {
+        await withTimeout(Self.tickTimeout) {
+            await send(.hintReceived, until: { $0.state.isConfirmed(since: now) })
+        }
     }
 
     /// Queues a request and waits for the core's response.

@@ -54,6 +54,19 @@ final class MemberMonitor: Sendable {
     var members: [MemberStatus] { current.members(table.node, at: clock.now) }
     var removed: Set<NodeName> { current.roster.removed }
 
+    /// See `NodeAPI.runningPeers`.
+    var runningPeers: [Member] {
+        let node = table.node
+        let onlyInRoster = members.filter { $0.state == .up && !node.hasHeartbeat(from: $0.name) }
+        return node.peers + onlyInRoster.map(\.member)
+    }
+
+    /// See `NodeAPI.absentMembers`.
+    var absent: [NodeName] {
+        let node = table.node
+        return members.filter { $0.state != .up || !node.hasHeartbeat(from: $0.name) }.map(\.name)
+    }
+
     /// Runs until the task is cancelled.
     func run() async {
         await withDiscardingTaskGroup { group in

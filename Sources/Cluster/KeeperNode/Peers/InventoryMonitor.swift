@@ -36,11 +36,13 @@ final class InventoryMonitor: Sendable {
 
     private let source: Mutex<Source>
     private let peers: PeerClient
+    private let memberMonitor: MemberMonitor
     private let table: ReadTable
 
-    init(_ file: Directory, peers: PeerClient, table: ReadTable) {
+    init(_ file: Directory, peers: PeerClient, memberMonitor: MemberMonitor, table: ReadTable) {
         source = Mutex(Source(file))
         self.peers = peers
+        self.memberMonitor = memberMonitor
         self.table = table
     }
 
@@ -62,13 +64,13 @@ final class InventoryMonitor: Sendable {
     }
 
     /// Compares once a second until the task is cancelled, and calls `report` whenever the result has changed.
-    func run(runningPeers: () -> [Member], report: (Comparison) -> Void) async {
+    func run(report: (Comparison) -> Void) async {
         var findings: [NodeName: Finding] = [:]
         var reported: [Difference] = []
 
         while await Task.pause(for: Self.period) {
             let node = table.node
-            let others = runningPeers()
+            let others = memberMonitor.runningPeers
             findings = await compareAll(others, hasHeartbeats: !node.isStoreUnavailable, previous: findings)
 
             let differences = others.flatMap { findings[$0.name]?.differences ?? [] }
