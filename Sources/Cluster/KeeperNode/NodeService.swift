@@ -309,7 +309,7 @@ extension NodeService: NodeAPI {
 
     package var members: [MemberStatus] { memberMonitor.members }
     package var runningPeers: [Member] { memberMonitor.runningPeers }
-    package var absentMembers: [NodeName] { memberMonitor.absent }
+    package var absentMembers: [NodeName] { memberMonitor.absentMembers }
     package var removedMembers: Set<NodeName> { memberMonitor.removed }
     package var registryState: Registrar.State { registrar.state }
 
@@ -349,8 +349,7 @@ extension NodeService: NodeAPI {
 
     package func stepDown(for client: String) async -> StepDownOutcome {
         if table.node.stepDownRejection(at: clock.now) == .noPeer {
-            // A peer may have joined since the last tick.
-            await inbox.tick(at: clock.now)
+            await inbox.refreshPeers(now: clock.now)
         }
 
         let start = clock.now

@@ -12,7 +12,7 @@ package enum AdminPhrase {
                 """,
             zh: """
                 以下节点尚未确认：\(list)。它们连上 Redis 后会自动同步，在此之前仍使用旧的密钥和配置。\
-                如果节点已永久下线，请执行 `wxkeeper node remove 节点名`
+                如果节点已停用，请用 `wxkeeper node remove NAME` 移除
                 """
         )
     }

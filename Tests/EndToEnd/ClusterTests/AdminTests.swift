@@ -79,6 +79,17 @@ import WeChatSimulator
         }
     }
 
+    @Test func anImportSucceedsRightAfterANodeStarts() async throws {
+        try await withCluster { cluster in
+            let admin = cluster.admin(0)
+            try await cluster.nodes[2].stop()
+            try await eventually(admin, shows: "node c stopped")
+            try await cluster.nodes[2].start()
+
+            #expect(try await admin.send("POST", "/admin/apps/\(stable)/import").status == 200)
+        }
+    }
+
     @Test func aFrozenNodeIsListedAsPendingAndCatchesUp() async throws {
         try await withCluster { cluster in
             let frozen = try await cluster.follower()
@@ -132,13 +143,14 @@ import WeChatSimulator
         }
     }
 
-    @Test func anAbsentNodeWithNoRouteToItIsListedAsPending() async throws {
+    @Test func anUnreachableNodeIsListedAsPending() async throws {
         try await withCluster {
             $0.nodes = 2
         } do: { cluster in
             let node = cluster.nodes[1]
             // The kernel fails a TCP connection to a multicast address at once, with "network is unreachable".
             try node.configure(replacing: "advertise: http://127.0.0.1", with: "advertise: http://224.0.0.1")
+            // Restart the node, so that the roster has its new address.
             try await node.stop()
             try await node.start()
             try await eventually(cluster.admin(0), shows: "224.0.0.1")

@@ -19,6 +19,7 @@ import Testing
             $0.clients = ["{ id: drill, key: { value: \(key) }, apps: [\(classic)], can: [read, observe, operate] }"]
         } do: { cluster in
             let issuedBefore = cluster.issuedTokens
+            try await cluster.waitForHeartbeats()
             // For a moment after an import, the heartbeats still say that the nodes differ.
             try await cluster.front.using(key: cluster.plan.adminKey).run("app", "import", classic).checked()
             for front in cluster.fronts {

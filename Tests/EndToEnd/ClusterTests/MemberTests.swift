@@ -48,6 +48,7 @@ import WeChatSimulator
             $0.nodes = 2
             $0.hasRelays = true
             $0.apps = [LabApp(classic, .classic)]
+            // A short overlap makes the cut-off node ask its peer sooner.
             $0.overlap = .seconds(10)
         } do: { cluster in
             try await cluster.waitForHeartbeats()

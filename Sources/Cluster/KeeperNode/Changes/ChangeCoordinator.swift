@@ -81,12 +81,12 @@ struct ChangeCoordinator: Sendable {
         }
     }
 
-    /// Throws unless every member is running, and its file has the same settings for the item as ours.
+    /// Throws unless all members are running and their files agree with ours about the item.
     ///
     /// Otherwise an import could silently replace a node's newer AppSecret with an older one.
     private func requireAgreement(about item: Inventory.Item) async throws(ChangeRejection) {
-        await inbox.tick(at: clock.now)
-        let absent = memberMonitor.absent
+        await inbox.refreshPeers(now: clock.now)
+        let absent = memberMonitor.absentMembers
         guard absent.isEmpty else { throw .membersAbsent(absent) }
 
         let ours = inventories.inventory.items[item]
@@ -106,8 +106,8 @@ struct ChangeCoordinator: Sendable {
     private func pendingPeers(_ change: Change) async -> [NodeName] {
         guard let header = change.entries.last?.header else { return [] }
 
-        // A node that starts after this tick reads the change before it listens, if it can reach the store.
-        await inbox.tick(at: clock.now)
+        // We need not ask a node that starts after this, because it reads the store before it listens.
+        await inbox.refreshPeers(now: clock.now)
         let node = table.node
         let silent = memberMonitor.members
             .filter { !node.hasHeartbeat(from: $0.name) }

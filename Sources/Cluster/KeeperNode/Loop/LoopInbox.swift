@@ -62,10 +62,10 @@ struct LoopInbox: Sendable {
         return await updates.first(where: isDone)?.state
     }
 
-    /// Makes the node read the store now, and waits up to a second for the result to reach the `ReadTable`.
+    /// Updates the peers in the `ReadTable`, because the last tick may have missed a node that has just started.
     ///
-    /// Use this to get a fresh list of peers, because the last tick may have missed a node that has just started.
-    func tick(at now: Instant) async {
+    /// If the store does not reply within a second, the table keeps its old list.
+    func refreshPeers(now: Instant) async {
         await withTimeout(Self.tickTimeout) {
             await send(.hintReceived, until: { $0.state.isConfirmed(since: now) })
         }

@@ -62,7 +62,7 @@ final class MemberMonitor: Sendable {
     }
 
     /// See `NodeAPI.absentMembers`.
-    var absent: [NodeName] {
+    var absentMembers: [NodeName] {
         let node = table.node
         return members.filter { $0.state != .up || !node.hasHeartbeat(from: $0.name) }.map(\.name)
     }

@@ -286,7 +286,7 @@ final class SimulatedNode {
         }
         guard canReachPeers, peer.canReachPeers else { return }
 
-        // A restarted node accepts only lookups that were meant for its previous process. See `PeerRequest`.
+        // A node rejects requests for its previous process, except lookups. See `PeerRequest.isAddressed(to:)`.
         let isSameProcess = peer.core.state.me.incarnation == forward.node.incarnation
         guard isSameProcess || forward.request.reason == .lookup else {
             request.complete(with: nil, after: world.latency())
