@@ -51,12 +51,15 @@ package final class NodeService: Sendable {
     private let unstartedLoop: Mutex<NodeLoop?>
 
     /// Creates a node with the registrar's configuration, but does not start it.
+    ///
+    /// `maxForwards` limits the open connections for forwarded requests, and must be at least 3.
     package init(
         registrar: Registrar,
         store: any Store,
         roster: RosterStore,
         keyring: Keyring,
         version: String,
+        maxForwards: Int,
         logger: Logger
     ) {
         let initial = registrar.state
@@ -78,7 +81,12 @@ package final class NodeService: Sendable {
         alarms = NodeAlarms(directory: directory, clock: clock)
         table = ReadTable(snapshot, overlap: schedule.overlap, clock: clock)
 
-        peers = PeerClient(keyring: keyring, cluster: configuration.clusterName, caFile: configuration.node.peersCA)
+        peers = PeerClient(
+            keyring: keyring,
+            cluster: configuration.clusterName,
+            caFile: configuration.node.peersCA,
+            maxForwards: maxForwards
+        )
         historyWriter = HistoryWriter(store: store, logger: logger)
         historyReader = HistoryReader(store: store)
         reporter = Reporter(

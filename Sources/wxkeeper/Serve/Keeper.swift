@@ -60,6 +60,7 @@ struct Keeper {
             roster: stores.roster,
             keyring: keyring,
             version: version,
+            maxForwards: budget.forwards,
             logger: logger
         )
         let traffic = Traffic(

@@ -62,6 +62,26 @@ private final class HangingSubscriber: Sendable {
         }
     }
 
+    @Test func reportsOpenFewConnectionsToAFrozenLeaderAndReachItsSuccessor() async throws {
+        try await withCluster {
+            $0.startsNodes = false
+        } do: { cluster in
+            try await cluster.startNodes(withFileLimit: 1024)
+            let leader = try await cluster.leader()
+            let followers = cluster.nodes.filter { $0 !== leader }
+            leader.send(.suspend)
+            defer { leader.send(.resume) }
+
+            // Reports of different tokens are forwarded separately. Each follower gets 60.
+            let statuses = try await (0..<120).concurrentMap(limit: 120) { number in
+                try await followers[number % 2].http.report("unknown-\(number)", of: stable).status
+            }
+
+            #expect(Set(statuses) == [200])
+            #expect(try await leader.countIncomingConnections() < 60)
+        }
+    }
+
     @Test func aFloodOfReplayedPushesDoesNotBlockReadsOrOtherPushes() async throws {
         let hanging = HangingSubscriber()
         try await SimulatedSubscriber.run(keys: plainKeys, behavior: hanging.behavior) { program in
@@ -227,6 +247,12 @@ extension LabNode {
         let request = CurlRequest(url, headers: ["Authorization": "Bearer \(http.key)"])
         let response = try await CurlClient.shared.send(request, timeout: .seconds(30))
         try #require(response.status == 200)
+    }
+
+    fileprivate func countIncomingConnections() async throws -> Int {
+        // Each row has the remote port in hexadecimal, followed by the state, which is 01 for "established".
+        let port = String(http.port, radix: 16, uppercase: true)
+        return try await ProcessResult(running: "cat", ["/proc/net/tcp"]).output.ranges(of: ":\(port) 01 ").count
     }
 
     /// Returns the node's CPU cost for requests filled with `hostile`, relative to `baseline`.

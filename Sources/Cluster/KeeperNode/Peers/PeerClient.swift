@@ -14,15 +14,27 @@ struct PeerClient: Sendable {
     private static let inventoryTimeout = Duration.seconds(5)
     /// Allows one retry, because a node that rejects our timestamp replies with the time to use.
     private static let maxAttempts = 2
+    /// Each node gets a third of the forwards, so that two unresponsive nodes leave room for a new leader.
+    private static let forwardShares = 3
+    private static let controlConnectionsPerNode = 8
 
     private let keyring: Keyring
     private let caFile: String?
     private let clock = PeerClock()
+    private let forwardTransport: PeerTransport
+    /// Carries all other requests, so that a flood of reports cannot delay them.
+    private let controlTransport = PeerTransport(curl: .shared, connectionsPerNode: controlConnectionsPerNode)
 
-    /// - Parameter caFile: The CA certificates for nodes that use TLS, or nil for the system's.
-    init(keyring: Keyring, cluster: String, caFile: String?) {
+    /// Creates a client that has up to `maxForwards` forwarded requests in flight.
+    ///
+    /// `caFile` has the CA certificates for nodes that use TLS. Pass nil to use the system's.
+    init(keyring: Keyring, cluster: String, caFile: String?, maxForwards: Int) {
         self.keyring = keyring.derived(for: PeerRequest.purpose(in: cluster))
         self.caFile = caFile
+        forwardTransport = PeerTransport(
+            curl: CurlClient(limit: maxForwards),
+            connectionsPerNode: maxForwards / Self.forwardShares
+        )
     }
 
     /// Forwards a refresh, with a timeout of `Forward.timeout` per attempt.
@@ -86,7 +98,7 @@ struct PeerClient: Sendable {
     func isDown(_ node: Member, timeout: Duration) async -> Bool {
         guard let url = try? HTTPURL(node.address + "/livez") else { return false }
         do {
-            _ = try await CurlClient.shared.send(CurlRequest(url, caFile: caFile), timeout: timeout)
+            _ = try await controlTransport.send(CurlRequest(url, caFile: caFile), to: node, timeout: timeout)
             return false
         } catch {
             return error.cause == .refused
@@ -136,9 +148,14 @@ struct PeerClient: Sendable {
                 caFile: caFile
             )
             post.responseLimit = request.operation.maxReplyBytes
-            return try await CurlClient.shared.send(post, timeout: timeout)
+            return try await transport(for: request.operation).send(post, to: node, timeout: timeout)
         } catch {
             throw .forwardFailed(to: node, error: "\(error)")
         }
+    }
+
+    private func transport(for operation: PeerRequest.Operation) -> PeerTransport {
+        guard case .refresh = operation else { return controlTransport }
+        return forwardTransport
     }
 }

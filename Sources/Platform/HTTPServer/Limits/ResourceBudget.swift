@@ -1,7 +1,7 @@
 /// Divides a node's file descriptors, connections and memory among its features, so that none can starve another.
 ///
 /// A reserve for the lease and for renewals is set aside first. The features get their full caps if enough descriptors
-/// remain, which requires a limit of about 6,700. Otherwise all caps shrink proportionally.
+/// remain, which requires a limit of about 7,500. Otherwise all caps shrink proportionally.
 ///
 /// Every connection and request has a bounded size, and the full caps are chosen to fit in 512 MB.
 package struct ResourceBudget: Sendable {
@@ -24,6 +24,7 @@ package struct ResourceBudget: Sendable {
         static let calls = Cap(total: 320, perHolder: 256)
         static let keylessCalls = Cap(total: 64, perHolder: 32)
         static let deliveries = 512
+        static let forwards = 384
         static let longPolls = Cap(total: 256, perHolder: 64)
         static let pinnedPushes = Cap(total: 256, perHolder: 192)
         static let renders = Cap(total: 64, perHolder: 16)
@@ -37,10 +38,9 @@ package struct ResourceBudget: Sendable {
         static let process = 64
         /// All connections to Redis, its Sentinels or its cluster, and the resolver's sockets for them.
         static let redis = 32
-        /// The core works on 64 credentials at a time (`Schedule.maxConcurrentSteps`), each with one request to WeChat
-        /// or to the leader.
+        /// The core works on 64 credentials at a time (`Schedule.maxConcurrentSteps`), each with one request to WeChat.
         static let renewals = 64 * descriptorsPerRequest
-        /// All other requests to nodes, and requests to the webhook.
+        /// Requests to the webhook, and requests to nodes other than `forwards`.
         static let peersAndWebhook = 16 * descriptorsPerRequest
         static let perEventLoop = 3
     }
@@ -70,6 +70,10 @@ package struct ResourceBudget: Sendable {
     package let keylessCalls: Cap
     /// Open requests to subscribers, including those that ask for a reply.
     package let deliveries: Int
+    /// Open requests that ask another node for a token, such as forwarded reports.
+    ///
+    /// Further requests wait in a queue.
+    package let forwards: Int
 
     // MARK: Caps on pinned connections
     //
@@ -124,7 +128,7 @@ package struct ResourceBudget: Sendable {
         let fullConnections = usesTLS ? Full.tlsConnections : Full.connections
         let portsShare = hasPublicPort ? 1 + Self.publicShare : 1
         let forConnections = Double(fullConnections) * portsShare * Self.descriptorsPerConnection
-        let requestCount = Full.calls.total + Full.keylessCalls.total + Full.deliveries
+        let requestCount = Full.calls.total + Full.keylessCalls.total + Full.deliveries + Full.forwards
         let forRequests = requestCount * Self.descriptorsPerRequest
         let forSpoolFiles = Full.calls.total
         let needed = forConnections + Double(forRequests + forSpoolFiles)
@@ -136,6 +140,7 @@ package struct ResourceBudget: Sendable {
         calls = Full.calls.scaled(by: factor)
         keylessCalls = Full.keylessCalls.scaled(by: factor)
         deliveries = Full.deliveries.scaled(by: factor)
+        forwards = Full.forwards.scaled(by: factor)
 
         // The full pinning caps are sized for the TLS connection cap, which is the smaller of the two.
         let pinningFactor = min(1, Double(connections) / Double(Full.tlsConnections))

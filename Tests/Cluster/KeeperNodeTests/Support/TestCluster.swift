@@ -70,6 +70,7 @@ final class TestCluster {
             roster: RosterStore(folder: "\(folder)/\(name)", singleNode: NodeName(name), keyring: Keyring(secret)),
             keyring: Keyring(secret),
             version: "1.2.3",
+            maxForwards: 64,
             logger: log.logger
         )
         let node = TestNode(service: service, store: spy, log: log, task: Task { await service.run() })

@@ -16,7 +16,7 @@ import Testing
         for budget in budgets(for: descriptors) {
             let ports = [ConnectionLimits(budget), ConnectionLimits(budget).forPublicPort]
             let accepted = ports.map { $0.count + ServerPort.connectionSlack + $0.acceptsPerTick }.reduce(0, +)
-            let requests = budget.calls.total + budget.keylessCalls.total + budget.deliveries
+            let requests = budget.calls.total + budget.keylessCalls.total + budget.deliveries + budget.forwards
             let spoolFiles = budget.calls.total
 
             let left = descriptors - accepted - 2 * requests - spoolFiles

@@ -1,0 +1,47 @@
+import Synchronization
+import Testing
+import Threads
+
+@Suite(.timeLimit(.minutes(1))) struct ConcurrencyLimiterTests {
+    private let farDeadline = ContinuousClock.now + .seconds(3600)
+
+    @Test func `every operation runs, but no more than the limit at once`() async {
+        let limiter = ConcurrencyLimiter<String>(limit: 3)
+        let running = Atomic(0)
+
+        await confirmation(expectedCount: 100) { hasRun in
+            await withDiscardingTaskGroup { group in
+                for _ in 1...100 {
+                    group.addTask {
+                        await limiter.run(for: "a", before: farDeadline) {
+                            let count = running.add(1, ordering: .relaxed).newValue
+                            #expect(count <= 3)
+                            try? await Task.sleep(for: .milliseconds(1))
+                            running.subtract(1, ordering: .relaxed)
+                            hasRun()
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    @Test func `a key at its limit does not block another`() async {
+        let limiter = ConcurrencyLimiter<String>(limit: 1)
+
+        await limiter.run(for: "a", before: farDeadline) {
+            let result = await limiter.run(for: "b", before: .now) { "done" }
+            #expect(result == "done")
+        }
+    }
+
+    @Test func `an operation that misses its deadline does not run, and leaves the queue`() async {
+        let limiter = ConcurrencyLimiter<String>(limit: 1)
+
+        await limiter.run(for: "a", before: farDeadline) {
+            let result = await limiter.run(for: "a", before: .now) { "done" }
+            #expect(result == nil)
+        }
+        #expect(await limiter.run(for: "a", before: .now) { "done" } == "done")
+    }
+}
