@@ -52,7 +52,7 @@ package final class NodeService: Sendable {
 
     /// Creates a node with the registrar's configuration, but does not start it.
     ///
-    /// `maxForwards` limits the open connections for forwarded requests, and must be at least 3.
+    /// `maxForwards` limits the open connections for forwarded reports, forced refreshes and lookups.
     package init(
         registrar: Registrar,
         store: any Store,

@@ -72,13 +72,14 @@ private final class HangingSubscriber: Sendable {
             leader.send(.suspend)
             defer { leader.send(.resume) }
 
-            // Reports of different tokens are forwarded separately. Each follower gets 60.
-            let statuses = try await (0..<120).concurrentMap(limit: 120) { number in
+            // Reports of different tokens are forwarded separately. A node lets 64 wait per app, so send each 45.
+            let statuses = try await (0..<90).concurrentMap(limit: 90) { number in
                 try await followers[number % 2].http.report("unknown-\(number)", of: stable).status
             }
 
             #expect(Set(statuses) == [200])
-            #expect(try await leader.countIncomingConnections() < 60)
+            // Each follower opens about 15 for its reports.
+            #expect((1..<60).contains(try await leader.countIncomingConnections()))
         }
     }
 

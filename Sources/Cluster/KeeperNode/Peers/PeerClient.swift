@@ -16,16 +16,19 @@ struct PeerClient: Sendable {
     private static let maxAttempts = 2
     /// Each node gets a third of the forwards, so that two unresponsive nodes leave room for a new leader.
     private static let forwardShares = 3
+    /// The `ResourceBudget` reserves descriptors for two unresponsive nodes with this many connections each.
     private static let controlConnectionsPerNode = 8
 
     private let keyring: Keyring
     private let caFile: String?
     private let clock = PeerClock()
+
+    // Each transport has its own queues, so that a flood of reports cannot delay a renewal or an operator's change.
     private let forwardTransport: PeerTransport
-    /// Carries all other requests, so that a flood of reports cannot delay them.
+    private let renewalTransport = PeerTransport(curl: .shared, connectionsPerNode: Schedule.maxConcurrentSteps)
     private let controlTransport = PeerTransport(curl: .shared, connectionsPerNode: controlConnectionsPerNode)
 
-    /// Creates a client that has up to `maxForwards` forwarded requests in flight.
+    /// Creates a client.
     ///
     /// `caFile` has the CA certificates for nodes that use TLS. Pass nil to use the system's.
     init(keyring: Keyring, cluster: String, caFile: String?, maxForwards: Int) {
@@ -33,7 +36,7 @@ struct PeerClient: Sendable {
         self.caFile = caFile
         forwardTransport = PeerTransport(
             curl: CurlClient(limit: maxForwards),
-            connectionsPerNode: maxForwards / Self.forwardShares
+            connectionsPerNode: max(1, maxForwards / Self.forwardShares)
         )
     }
 
@@ -155,7 +158,7 @@ struct PeerClient: Sendable {
     }
 
     private func transport(for operation: PeerRequest.Operation) -> PeerTransport {
-        guard case .refresh = operation else { return controlTransport }
-        return forwardTransport
+        guard case .refresh(let request) = operation else { return controlTransport }
+        return request.reason == .renewal ? renewalTransport : forwardTransport
     }
 }

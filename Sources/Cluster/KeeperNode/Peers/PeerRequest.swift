@@ -23,11 +23,10 @@ struct PeerRequest: Codable {
         case catchUp(RegistryEntry.Header)
 
         /// Whether the sender only wants information, so that repeating the request is harmless.
-        ///
-        /// A lookup can make the recipient call WeChat, but never in a way that replaces a token.
         var isQuery: Bool {
             switch self {
             case .inventory, .inventoryDigest, .outcomes: true
+            // A lookup can make the recipient call WeChat, but never in a way that replaces a token.
             case .refresh(let request): request.reason == .lookup
             case .stepDown, .catchUp: false
             }

@@ -7,7 +7,7 @@ import Threads
 /// The limit is per node, so that requests to a frozen leader cannot delay those to its successor.
 struct PeerTransport: Sendable {
     private let curl: CurlClient
-    private let limiter: ConcurrencyLimiter<String>
+    private let limiter: ConcurrencyLimiter
 
     init(curl: CurlClient, connectionsPerNode: Int) {
         self.curl = curl

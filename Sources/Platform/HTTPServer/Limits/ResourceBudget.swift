@@ -38,9 +38,10 @@ package struct ResourceBudget: Sendable {
         static let process = 64
         /// All connections to Redis, its Sentinels or its cluster, and the resolver's sockets for them.
         static let redis = 32
-        /// The core works on 64 credentials at a time (`Schedule.maxConcurrentSteps`), each with one request to WeChat.
+        /// The core works on 64 credentials at a time (`Schedule.maxConcurrentSteps`), each with one request to WeChat
+        /// or to the leader.
         static let renewals = 64 * descriptorsPerRequest
-        /// Requests to the webhook, and requests to nodes other than `forwards`.
+        /// Requests to the webhook, and requests to nodes that do not ask for a token.
         static let peersAndWebhook = 16 * descriptorsPerRequest
         static let perEventLoop = 3
     }
@@ -70,7 +71,7 @@ package struct ResourceBudget: Sendable {
     package let keylessCalls: Cap
     /// Open requests to subscribers, including those that ask for a reply.
     package let deliveries: Int
-    /// Open requests that ask another node for a token, such as forwarded reports.
+    /// Open reports, forced refreshes and lookups that this node has sent to others.
     ///
     /// Further requests wait in a queue.
     package let forwards: Int
