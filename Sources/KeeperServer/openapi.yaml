@@ -37,7 +37,8 @@ tags:
   - name: administration
     description: |
       Requires the `admin` permission. Any node accepts a change, and responds once it is stored and every live node
-      has applied it. Nodes that have not applied it after two seconds are listed in `pending`. A `PUT` is a JSON merge
+      has applied it. Nodes that have not applied it after two seconds are listed in `pending`, or in `down` if they
+      appear not to be running. A `PUT` is a JSON merge
       patch, so `null` resets a setting. `If-Match` takes a version or `*`. Use `If-None-Match: *` to create only.
 
 paths:
@@ -1102,6 +1103,7 @@ components:
     Names: { type: [array, "null"], items: { type: string } }
     Source: { type: string, enum: [file, api] }
     Pending: { type: array, items: { type: string }, description: The nodes that have not confirmed the change. }
+    Down: { type: array, items: { type: string }, description: The members that are assumed not to be running. }
     Origin:
       type: object
       required: [source]
@@ -1123,10 +1125,15 @@ components:
               set_at: { type: string, format: date-time }
               blocked: { type: boolean, description: Whether the URL is outside `node.subscriber-networks`. }
         pending: { $ref: "#/components/schemas/Pending" }
+        down: { $ref: "#/components/schemas/Down" }
     Removal:
       type: object
       required: [pending]
-      properties: { id: { type: string }, appid: { type: string }, pending: { $ref: "#/components/schemas/Pending" } }
+      properties:
+        id: { type: string }
+        appid: { type: string }
+        pending: { $ref: "#/components/schemas/Pending" }
+        down: { $ref: "#/components/schemas/Down" }
     ClientSettings:
       type: object
       description: >-

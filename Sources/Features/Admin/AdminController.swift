@@ -172,21 +172,21 @@ package struct AdminController: Sendable {
             return Response(rejecting: change, because: error, in: request.language)
         }
 
-        let pending = receipt.pending.map(\.rawValue)
         let state = receipt.commit.state
         switch action {
         case .putClient(let id, _), .rotateKey(let id, _):
             // The key exists nowhere else, so the response must not depend on another round trip to the store.
             var document = document(of: try client(id, in: state), in: state.registry, keyUses: nil)
             document.metadata.key = receipt.commit.change.key?.reveal()
-            document.metadata.pending = pending
+            document.metadata.pending = receipt.pending
+            document.metadata.down = receipt.down
             return Response(entry: document)
         case .putApp(let id, _), .importApp(let id):
-            return try response(withApp: id, in: state, pending: pending)
+            return try response(withApp: id, in: state, receipt: receipt)
         case .revokeClient(let id):
-            return Response(json: Removal(id: id, pending: pending))
+            return Response(json: Removal(id: id, pending: receipt.pending, down: receipt.down))
         case .removeApp(let id):
-            return Response(json: Removal(appid: id, pending: pending))
+            return Response(json: Removal(appid: id, pending: receipt.pending, down: receipt.down))
         }
     }
 
@@ -204,11 +204,12 @@ package struct AdminController: Sendable {
     private func response(
         withApp id: AppID,
         in state: Registrar.State,
-        pending: [String]? = nil
+        receipt: ChangeReceipt? = nil
     ) throws(APIError) -> Response {
         guard let app = state.directory.app(id: id.rawValue) else { throw APIError(.notFound, .appNotFound) }
         var document = EntryDocument(app, in: state.registry)
-        document.metadata.pending = pending
+        document.metadata.pending = receipt?.pending
+        document.metadata.down = receipt?.down
         return Response(entry: document)
     }
 
@@ -236,7 +237,8 @@ package struct AdminController: Sendable {
 private struct Removal: Encodable {
     var id: String?
     var appid: AppID?
-    let pending: [String]
+    let pending: [NodeName]
+    let down: [NodeName]
 }
 
 extension Response {

@@ -6,6 +6,8 @@ import KeeperConfiguration
 /// The fields common to all responses to change requests.
 struct ChangeReply: Decodable {
     let pending: [String]
+    /// Nil in a response from an older version.
+    let down: [String]?
 }
 
 extension RemoteOptions {
@@ -51,8 +53,10 @@ extension RemoteOptions {
     /// Prints the response and warns about any nodes that have not confirmed the change.
     func printChange<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
         try print(response, describe: describe)
-        if let reply = try? JSON.decode(ChangeReply.self, from: response.body), !reply.pending.isEmpty {
-            Terminal.warn(AdminPhrase.pending(nodes: reply.pending).translated)
+        guard let reply = try? JSON.decode(ChangeReply.self, from: response.body) else { return }
+        let unconfirmed = reply.pending + (reply.down ?? [])
+        if !unconfirmed.isEmpty {
+            Terminal.warn(AdminPhrase.pending(nodes: unconfirmed).translated)
         }
     }
 

@@ -134,12 +134,16 @@ import WeChatSimulator
         }
     }
 
-    @Test func aNodeThatIsDownIsNotListedAsPending() async throws {
+    @Test func aKilledNodeIsListedAsDownInsteadOfPending() async throws {
         try await withCluster { cluster in
             await cluster.nodes[2].kill()
             try await eventually(cluster.admin(0), shows: "node-missing")
 
-            #expect(try await cluster.admin(0).send("DELETE", "/admin/clients/lab")["pending"] == "[]")
+            let revocation = try await cluster.admin(0).send("DELETE", "/admin/clients/lab")
+            #expect(revocation["pending"] == "[]")
+            #expect(revocation["down"] == #"["c"]"#)
+            let command = try await cluster.admin(0).run("client", "add", "shop", "--apps", "all")
+            #expect(command.errors.contains("not yet confirmed by c"))
         }
     }
 

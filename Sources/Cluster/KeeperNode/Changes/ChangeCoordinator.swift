@@ -11,11 +11,19 @@ package struct ChangeReceipt: Sendable {
     /// The nodes that may be running and have not confirmed the change.
     ///
     /// They apply it as soon as they reach the store.
-    package let pending: [NodeName]
+    package var pending: [NodeName] = []
+    /// The members that have no heartbeat and refuse connections.
+    ///
+    /// Such a node could still be running without the change, at a new address or behind a firewall.
+    package var down: [NodeName] = []
 }
 
 /// Applies a change to the cluster: tests a new secret, commits, records the author, and waits for the other nodes.
 struct ChangeCoordinator: Sendable {
+    private enum PeerStatus {
+        case confirmed, pending, down
+    }
+
     private static let weChatTimeout = Duration.seconds(5)
     private static let peerTimeout = Duration.seconds(2)
     /// Limits the connections that a change opens, because the roster may list many nodes that are long gone.
@@ -47,7 +55,7 @@ struct ChangeCoordinator: Sendable {
             for change in [commit.change.summary] + commit.change.details {
                 record(change, by: request.author, isConfirmed: true)
             }
-            return ChangeReceipt(commit: commit, pending: await pendingPeers(commit.change))
+            return await awaitConfirmations(of: commit)
         } catch {
             if case .unconfirmed(let summary) = error {
                 record(summary, by: request.author, isConfirmed: false)
@@ -100,11 +108,11 @@ struct ChangeCoordinator: Sendable {
         guard differing.isEmpty else { throw .nodesDiffer(differing) }
     }
 
-    /// The peers that have not confirmed the change.
+    /// Asks the other members to apply the change, and lists those that do not confirm it.
     ///
     /// A change's entries reach a node together, so it is enough to ask about one of them.
-    private func pendingPeers(_ change: Change) async -> [NodeName] {
-        guard let header = change.entries.last?.header else { return [] }
+    private func awaitConfirmations(of commit: Registrar.Commit) async -> ChangeReceipt {
+        guard let header = commit.change.entries.last?.header else { return ChangeReceipt(commit: commit) }
 
         // We need not ask a node that starts after this, because it reads the store before it listens.
         await inbox.refreshPeers(now: clock.now)
@@ -115,31 +123,35 @@ struct ChangeCoordinator: Sendable {
         let asked = node.peers + silent.prefix(Self.maxSilentNodesToAsk).map(\.member)
         let notAsked = silent.dropFirst(Self.maxSilentNodesToAsk)
 
-        return await withTaskGroup(of: NodeName?.self) { group in
+        return await withTaskGroup(of: (NodeName, PeerStatus).self) { group in
             for other in asked {
                 group.addTask {
-                    let isSettled = await withTimeout(Self.peerTimeout) {
-                        await isUpToDateOrDown(other, hasHeartbeat: node.hasHeartbeat(from: other.name), for: header)
+                    let status = await withTimeout(Self.peerTimeout) {
+                        await ask(other, toApply: header, hasHeartbeat: node.hasHeartbeat(from: other.name))
                     }
-                    return isSettled == true ? nil : other.name
+                    return (other.name, status ?? .pending)
                 }
             }
 
             var pending = notAsked.map(\.name)
-            for await case let name? in group {
-                pending.append(name)
+            var down: [NodeName] = []
+            for await (name, status) in group {
+                switch status {
+                case .confirmed: break
+                case .pending: pending.append(name)
+                case .down: down.append(name)
+                }
             }
-            return pending.sorted()
+            return ChangeReceipt(commit: commit, pending: pending.sorted(), down: down.sorted())
         }
     }
 
-    /// Whether the node has applied the change or is known to be down.
-    ///
-    /// A node without a heartbeat may just be cut off from the store, and could still accept a revoked key. That
-    /// includes a stopped node, which may have started again.
-    private func isUpToDateOrDown(_ other: Member, hasHeartbeat: Bool, for header: RegistryEntry.Header) async -> Bool {
-        if await peers.hasApplied(header, at: other, timeout: Self.peerTimeout) { return true }
-        if hasHeartbeat { return false }
-        return await peers.isDown(other, timeout: Self.peerTimeout)
+    private func ask(_ other: Member, toApply header: RegistryEntry.Header, hasHeartbeat: Bool) async -> PeerStatus {
+        if await peers.hasApplied(header, at: other, timeout: Self.peerTimeout) { return .confirmed }
+        if hasHeartbeat { return .pending }
+
+        // A node without a heartbeat may just be cut off from the store, and could still accept a revoked key. That
+        // includes a stopped node, which may have started again.
+        return await peers.isDown(other, timeout: Self.peerTimeout) ? .down : .pending
     }
 }

@@ -35,15 +35,16 @@ export function closeButton(text, style) {
 }
 
 /** Shows the result of a request, and the nodes that have not applied it yet. */
-export function showOutcome(title, text, pending) {
+export function showOutcome(title, text, receipt) {
   const actions = element("div.actions", closeButton(t("Close", "关闭"), "primary"));
-  showDialog(title, element("p", { id: "outcome" }, text), pendingNotice(pending), actions);
+  showDialog(title, element("p", { id: "outcome" }, text), pendingNotice(receipt), actions);
   actions.firstChild.focus();
 }
 
-export function pendingNotice(pending = []) {
-  const nodes = formatList(pending);
-  return pending.length > 0 && notice("warning", t(
+export function pendingNotice({ pending = [], down = [] } = {}) {
+  const unconfirmed = [...pending, ...down];
+  const nodes = formatList(unconfirmed);
+  return unconfirmed.length > 0 && notice("warning", t(
     `Not yet in effect on ${nodes}. A node applies the change as soon as it reaches Redis.`,
     `${nodes} 尚未生效，连上 Redis 后会自动同步。`,
   ));

@@ -29,7 +29,7 @@ export function showAddApp() {
     showOutcome(t(`Added ${appLabel(app)}`, `已添加 ${appLabel(app)}`), t(
       "Clients with access to all apps can use it now. To grant other clients access, go to Clients.",
       "可访问全部应用的客户端现在就能使用；其他客户端请到“客户端”页面授权。",
-    ), app.pending);
+    ), app);
   }
   const defaults = { kind: "official-account", api: "stable" };
   showForm({
@@ -45,7 +45,7 @@ export function showEditApp(app) {
   async function submit(values, isForced) {
     const saved = await editEntry(adminPath("apps", app.appid, isForced), app, appSettings(values));
     const text = t("No restart or reload is needed.", "无需重启或重新加载。");
-    showOutcome(t(`Saved ${appLabel(saved)}`, `已保存 ${appLabel(saved)}`), text, saved.pending);
+    showOutcome(t(`Saved ${appLabel(saved)}`, `已保存 ${appLabel(saved)}`), text, saved);
   }
   showForm({
     title: t(`Edit ${appLabel(app)}`, `编辑 ${appLabel(app)}`),
@@ -153,11 +153,11 @@ function appSettings(values) {
 
 export function showImportApp(app) {
   async function submit() {
-    const { pending } = await request("POST", `${adminPath("apps", app.appid)}/import`);
+    const receipt = await request("POST", `${adminPath("apps", app.appid)}/import`);
     showOutcome(t(`Imported ${appLabel(app)}`, `已导入 ${appLabel(app)}`), t(
       "You can now edit it here, and delete it from each node's configuration file or environment.",
       "现在可以在控制台里修改该应用，各节点配置文件或环境变量里的原配置可以删除。",
-    ), pending);
+    ), receipt);
   }
   showForm({
     title: t(`Import ${appLabel(app)}?`, `导入 ${appLabel(app)}？`),
@@ -179,9 +179,9 @@ export function showImportApp(app) {
 export function showChangeSecret(app) {
   async function submit(values, isForced) {
     const body = { secret: values.get("secret").trim() };
-    const { pending } = await request("PUT", adminPath("apps", app.appid, isForced), body, { "If-Match": "*" });
+    const receipt = await request("PUT", adminPath("apps", app.appid, isForced), body, { "If-Match": "*" });
     const text = t("Your programs need no changes.", "业务程序不需要任何改动。");
-    showOutcome(t("Secret changed", "AppSecret 已更换"), text, pending);
+    showOutcome(t("Secret changed", "AppSecret 已更换"), text, receipt);
   }
   showForm({
     title: t(`Change the secret of ${appLabel(app)}`, `更换 ${appLabel(app)} 的 AppSecret`),
@@ -193,10 +193,10 @@ export function showChangeSecret(app) {
 
 export function showRemoveApp(app) {
   async function submit(values, isForced) {
-    const { pending } = await request("DELETE", adminPath("apps", app.appid, isForced));
+    const receipt = await request("DELETE", adminPath("apps", app.appid, isForced));
     location.hash = href("apps");
     const text = t("Requests for this app are now rejected.", "已停止为该应用提供服务。");
-    showOutcome(t(`Removed ${appLabel(app)}`, `已删除 ${appLabel(app)}`), text, pending);
+    showOutcome(t(`Removed ${appLabel(app)}`, `已删除 ${appLabel(app)}`), text, receipt);
   }
   showForm({
     title: t(`Remove ${appLabel(app)}?`, `删除 ${appLabel(app)}？`),

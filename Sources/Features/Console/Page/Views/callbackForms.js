@@ -61,8 +61,8 @@ function keySettings(values) {
 /** Patches the app's `callback`. The form's fields are named after the keys in `section`. */
 async function putCallback(app, callback, title, section = "callback") {
   try {
-    const { pending } = await editEntry(adminPath("apps", app.appid), app, { callback });
-    showOutcome(title, t("This takes effect with the next push.", "从下一条推送开始生效。"), pending);
+    const receipt = await editEntry(adminPath("apps", app.appid), app, { callback });
+    showOutcome(title, t("This takes effect with the next push.", "从下一条推送开始生效。"), receipt);
   } catch (error) {
     for (const problem of error.body?.problems ?? []) {
       problem.key = problem.key?.replace(`${section}.`, "");

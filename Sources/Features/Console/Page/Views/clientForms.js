@@ -52,8 +52,8 @@ export function showEditClient(client) {
     // The form shows the default limits too. Sending them back would record a spurious change in the history.
     const keepsLimits = LIMIT_NAMES.every(name => settings.limits[name] === (client.limits[name] ?? null));
     if (keepsLimits) delete settings.limits;
-    const { pending } = await editEntry(path, client, settings);
-    showOutcome(t(`Saved ${client.id}`, `已保存 ${client.id}`), t("Its key stays the same.", "密钥保持不变。"), pending);
+    const receipt = await editEntry(path, client, settings);
+    showOutcome(t(`Saved ${client.id}`, `已保存 ${client.id}`), t("Its key stays the same.", "密钥保持不变。"), receipt);
   }
   showForm({
     title: t(`Edit ${client.id}`, `编辑 ${client.id}`),
@@ -238,12 +238,12 @@ export function showRotateKey(client) {
 
 export function showRevokeClient(client) {
   async function submit(values, isForced) {
-    const { pending } = await request("DELETE", adminPath("clients", client.id, isForced));
+    const receipt = await request("DELETE", adminPath("clients", client.id, isForced));
     location.hash = href("clients");
     const text = client.source === "file"
       ? t("It stays listed until you remove it from the configuration file.", "从配置文件中删除之前，它仍会显示在列表里。")
       : t("Its keys and passes are permanently revoked.", "该客户端的密钥和通行证已永久失效。");
-    showOutcome(t(`Revoked ${client.id}`, `已吊销 ${client.id}`), text, pending);
+    showOutcome(t(`Revoked ${client.id}`, `已吊销 ${client.id}`), text, receipt);
   }
   const use = lastUse(client);
   showForm({

@@ -25,7 +25,7 @@ export function showNewKey(title, client) {
     title,
     element("p", t("Copy the key now. It will not be shown again.", "请立即复制并妥善保存，密钥只显示这一次。")),
     copyable("new-key", client.key),
-    pendingNotice(client.pending),
+    pendingNotice(client),
     snippets.length > 0 && element("div.snippets", element("div.card-header", label, choice), example),
     element("div.actions", closeButton(t("I have saved the key", "我已保存"), "primary")),
   );
