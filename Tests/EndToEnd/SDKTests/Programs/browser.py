@@ -641,6 +641,23 @@ def must_confirm_revoking_the_last_admin(operator):
     operator.close_dialog()
 
 
+def sees_which_nodes_have_not_confirmed_a_revocation(operator):
+    def fake_revocation(route):
+        if route.request.method == "DELETE":
+            route.fulfill(json={"pending": ["slow"], "down": ["gone"]})
+        else:
+            route.continue_()
+
+    page = operator.page
+    page.goto(f"{operator.url}#/clients/caller")
+    operator.press("Revoke", "吊销")
+    page.route("**/admin/clients/caller", fake_revocation)
+    operator.submit()
+    operator.expect_text("dialog", re.compile("slow.*gone"))
+    page.unroute("**/admin/clients/caller")
+    operator.close_dialog()
+
+
 def sees_that_the_scripts_cannot_be_loaded(operator):
     Balancer.blocked = "/console"
     operator.page.goto(operator.url)
@@ -697,6 +714,7 @@ def main(browser):
     sees_a_failing_token_and_retries(english)
     reconnects_and_changes_the_leader(english)
     must_confirm_revoking_the_last_admin(english)
+    sees_which_nodes_have_not_confirmed_a_revocation(english)
     edits_every_app_setting_and_keeps_the_others(english)
     adds_an_app_for_callbacks_only(english)
     chooses_each_role(english)
