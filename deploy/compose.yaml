@@ -45,17 +45,17 @@ services:
   a:
     <<: *node
     environment: { <<: *settings, WXKEEPER_NODE_ID: a, WXKEEPER_ADVERTISE: "http://10.213.0.11:2130" }
-    volumes: ["a:/var/lib/wxkeeper", /var/tmp]
+    volumes: ["state-a:/var/lib/wxkeeper", /var/tmp]
     networks: { default: { ipv4_address: 10.213.0.11 } }
   b:
     <<: *node
     environment: { <<: *settings, WXKEEPER_NODE_ID: b, WXKEEPER_ADVERTISE: "http://10.213.0.12:2130" }
-    volumes: ["b:/var/lib/wxkeeper", /var/tmp]
+    volumes: ["state-b:/var/lib/wxkeeper", /var/tmp]
     networks: { default: { ipv4_address: 10.213.0.12 } }
   c:
     <<: *node
     environment: { <<: *settings, WXKEEPER_NODE_ID: c, WXKEEPER_ADVERTISE: "http://10.213.0.13:2130" }
-    volumes: ["c:/var/lib/wxkeeper", /var/tmp]
+    volumes: ["state-c:/var/lib/wxkeeper", /var/tmp]
     networks: { default: { ipv4_address: 10.213.0.13 } }
 
   redis:
@@ -83,7 +83,7 @@ services:
       # The public port serves only callbacks. To let WeChat reach it, change this to "80:2180".
       - "127.0.0.1:2180:2180"
 
-volumes: { a: {}, b: {}, c: {}, redis: {} }
+volumes: { state-a: {}, state-b: {}, state-c: {}, redis: {} }
 
 # Fixed addresses, because HAProxy resolves names only once.
 networks: { default: { ipam: { config: [{ subnet: 10.213.0.0/24 }] } } }

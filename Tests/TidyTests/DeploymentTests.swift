@@ -22,6 +22,13 @@ struct DeploymentTests {
         #expect(try captures(of: #"port: (\w+)"#, inManifest: "network").contains("public"))
     }
 
+    @Test func `no Compose volume has a name that would be read as a Windows drive`() throws {
+        let names = try Repository.text(of: "deploy/compose.yaml").captures(of: #""([\w-]+):/var/lib/wxkeeper"#)
+
+        #expect(names.count == 3)
+        #expect(names.allSatisfy { $0.count > 1 })
+    }
+
     private func captures(of pattern: String, inManifest name: String) throws -> [String] {
         try Repository.text(of: "deploy/kubernetes/\(name).yaml").captures(of: pattern)
     }
