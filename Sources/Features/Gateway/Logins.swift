@@ -116,8 +116,6 @@ struct Logins: Sendable {
         }
 
         let type = (upstreamResponse.header("content-type") ?? "application/json").printable()
-        var response = Response(body, type: String(utf8: mask.applied(to: Array(type.utf8))))
-        response.headers[.contentSecurityPolicy] = "sandbox"
-        return response
+        return Response(body, type: String(utf8: mask.applied(to: Array(type.utf8))))
     }
 }

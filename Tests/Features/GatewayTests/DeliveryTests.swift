@@ -132,6 +132,14 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a response is sandboxed even if it brings its own policy`() async throws {
+        let response = "HTTP/1.1 200 OK\r\nContent-Security-Policy: img-src *\r\nContent-Length: 2\r\n\r\n{}"
+        try await TestServer.withStalledWeChat(sending: response) { node in
+            let reply = try await node.sendMessage()
+            #expect(reply.header("Content-Security-Policy") == "sandbox")
+        }
+    }
+
     @Test func `a download arrives unchanged, or fails if it is truncated`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             let request = try node.curlRequest("/cgi-bin/media/get?media_id=3000000")

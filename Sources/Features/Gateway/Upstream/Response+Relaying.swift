@@ -10,15 +10,14 @@ extension Response {
     private static let droppedHeaders: Set = [
         "connection", "keep-alive", "proxy-connection", "transfer-encoding", "trailer", "upgrade", "content-length",
         "set-cookie", "alt-svc", "strict-transport-security", "access-control-allow-origin",
-        "date", "cache-control", "x-content-type-options", "x-wxkeeper-node",
+        "date", "cache-control", "content-security-policy", "x-content-type-options", "x-wxkeeper-node",
     ]
 
     /// Streams WeChat's response to the caller with backpressure.
     ///
     /// If WeChat aborts the response, the caller's connection is aborted too.
     init(relaying response: Upstream.PartialResponse, on connection: Connection, holding slot: Slots.Slot) {
-        // An uploaded file must not be able to run scripts on the console's origin.
-        var headers: HTTPFields = [.contentSecurityPolicy: "sandbox"]
+        var headers = HTTPFields()
         for header in response.start.headers {
             guard let name = HTTPField.Name(header.name), !Self.droppedHeaders.contains(name.canonicalName) else {
                 continue

@@ -19,13 +19,18 @@ final class StandardHeaders: Sendable {
     }
 
     func add(to headers: inout HTTPHeaders) {
-        headers.reserveCapacity(headers.count + 5)
+        headers.reserveCapacity(headers.count + 6)
         headers.add(name: "Date", value: date)
         headers.add(name: "X-Wxkeeper-Node", value: node.rawValue)
         if !headers.contains(name: "Cache-Control") {
             headers.add(name: "Cache-Control", value: "no-store")
         }
         headers.add(name: "X-Content-Type-Options", value: "nosniff")
+        // Bodies from WeChat, subscribers and callers share the console's origin, so they must not run scripts. Only
+        // the console's page has a policy of its own.
+        if !headers.contains(name: "Content-Security-Policy") {
+            headers.add(name: "Content-Security-Policy", value: "sandbox")
+        }
     }
 
     private var date: String {
