@@ -3,6 +3,7 @@
 #define CURL_STRICTER
 #include <curl/curl.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <pthread.h>
 #include <signal.h>
 #include <sys/epoll.h>
@@ -63,6 +64,21 @@ static inline int ccurl_local_port(int socket) {
     socklen_t size = sizeof address;
     if (getsockname(socket, (struct sockaddr *)&address, &size) != 0) return 0;
     return ntohs(address.sin6_port);
+}
+
+/// Makes the kernel close a connection once the peer has acknowledged nothing for eight seconds.
+///
+/// Keep-alive probes cover a connection that is idle or waiting for a response. The peer's kernel acknowledges them,
+/// however slow the server is. `TCP_USER_TIMEOUT` covers a connection that is sending. Errors are ignored, because the
+/// request's own timeouts still apply.
+static inline void ccurl_detect_dead_peer(int socket, _Bool while_sending) {
+    const int on = 1, idle_seconds = 4, interval_seconds = 1, probe_count = 4;
+    const int timeout_ms = (idle_seconds + probe_count * interval_seconds) * 1000;
+    setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(int));
+    setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &idle_seconds, sizeof(int));
+    setsockopt(socket, IPPROTO_TCP, TCP_KEEPINTVL, &interval_seconds, sizeof(int));
+    setsockopt(socket, IPPROTO_TCP, TCP_KEEPCNT, &probe_count, sizeof(int));
+    if (while_sending) setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(int));
 }
 
 /// Returns a multi handle, or NULL if libcurl cannot be initialised.

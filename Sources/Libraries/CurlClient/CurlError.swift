@@ -43,6 +43,7 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
 extension CurlError {
     static let cancelled = CurlError(.cancelled, "cancelled")
     static let outOfMemory = CurlError(.request, "out of memory")
+    static let closedWithoutResponse = CurlError(.response, "the connection closed without a response")
     static let timedOutBeforeSending = CurlError(.deadline, "timed out before sending")
 
     /// Nothing was sent, and libcurl has dropped that connection, so the client retries.

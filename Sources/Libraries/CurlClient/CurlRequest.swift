@@ -61,6 +61,21 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
 }
 
 extension CurlRequest {
+    /// A typical TCP receive window.
+    private static let maxSmallBodyBytes = 64 << 10
+
+    /// Whether sending the body may have to wait for the server to read it.
+    ///
+    /// `TCP_USER_TIMEOUT` would mistake that wait for a dead connection. So such a request goes without the option, on
+    /// a connection of its own, which cannot have died while it was idle.
+    var isLargeUpload: Bool {
+        switch remainder {
+        case .nothing: body.count > Self.maxSmallBodyBytes
+        case .bytes(let count): body.count + count > Self.maxSmallBodyBytes
+        case .unknown: true
+        }
+    }
+
     /// The address that libcurl connects to: the proxy if there is one, otherwise the server.
     var firstHop: HostPort {
         guard let proxy, let proxyURL = URLParts(proxy.reveal()) else { return url.address }

@@ -20,7 +20,7 @@ extension EasyHandle {
         keepsConnection: Bool
     ) throws(CurlError) {
         try setTimeouts(total: min(timeout, Self.maxTimeout), connect: request.connectTimeout)
-        try setConnection(for: request, keepsConnection: keepsConnection)
+        try setConnection(for: request, keepsConnection: keepsConnection && !request.isLargeUpload)
         try setAddresses(addresses, of: request.firstHop)
         try setTLS(caFile: request.caFile, keepsConnection: keepsConnection)
         try setRequestLine(of: request)

@@ -330,7 +330,7 @@ extension Transfer {
     private func maySend(from port: CInt) -> Bool {
         if wasSent {
             // When a keep-alive connection dies without a response, libcurl silently retries on a new one.
-            error = CurlError(.response, "the connection closed without a response")
+            error = CurlError.closedWithoutResponse
         } else if .now >= deadline {
             error = CurlError.timedOutBeforeSending
         } else if !isConnectionNew, thread.hasPeerClosed(localPort: port) {
@@ -343,9 +343,17 @@ extension Transfer {
         return error == nil
     }
 
-    private func didOpen(socket: CInt) {
+    /// Sets up a new socket, or returns false if libcurl must not connect it.
+    private func prepare(socket: CInt) -> Bool {
+        // `maySend` would stop this retry too, but only after connecting, which may hang.
+        guard !wasSent else {
+            error = CurlError.closedWithoutResponse
+            return false
+        }
         isConnectionNew = true
         thread.track(socket: socket)
+        ccurl_detect_dead_peer(socket, !request.isLargeUpload)
+        return true
     }
 
     /// Copies the next bytes of the request body into libcurl's buffer, and returns their count.
@@ -419,8 +427,8 @@ extension Transfer {
     /// count` bytes and is valid until its callback returns.
     private func setCallbacks() throws(CurlError) {
         let onSocket: curl_sockopt_callback = { context, socket, _ in
-            unsafe Transfer.from(context).didOpen(socket: socket)
-            return CURL_SOCKOPT_OK
+            let mayConnect = unsafe Transfer.from(context).prepare(socket: socket)
+            return mayConnect ? CURL_SOCKOPT_OK : CURL_SOCKOPT_ERROR
         }
         let onConnected: curl_prereq_callback = { context, _, _, _, localPort in
             let maySend = unsafe Transfer.from(context).maySend(from: localPort)
