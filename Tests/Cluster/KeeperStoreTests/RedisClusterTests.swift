@@ -33,6 +33,28 @@ extension StoreTests {
             }
         }
 
+        @Test func `the store leaves a master that is cut off but still allows reads`() async throws {
+            try await withRedisCluster(replicas: 0) { cluster in
+                let master = try await cluster.master()
+                try await master.runChecked("CONFIG SET cluster-allow-reads-when-down yes")
+
+                try await withStore(.cluster(seeds: [master.endpoint])) { store in
+                    _ = try await store.tick()
+                    for server in cluster.servers where server !== master {
+                        await server.stop()
+                    }
+                    try await eventually("it is cut off", every: .milliseconds(200)) {
+                        try await master.run("CLUSTER", "INFO").contains("cluster_state:fail")
+                    }
+                    try await master.runChecked("CONFIG RESETSTAT")
+
+                    await #expect(throws: StoreError.unreachable(.clusterDown)) { try await store.tick() }
+                    _ = try? await store.tick()
+                    #expect(try await master.run("INFO", "commandstats").contains("cluster|slots"))
+                }
+            }
+        }
+
         @Test func `no script starts while the slot is half migrated`() async throws {
             let script = LuaScript(Array("return { redis.call('INCR', ARGV[1]), redis.call('INCR', ARGV[2]) }".utf8))
             let keys = ["{test}stays", "{test}moves"]

@@ -7,7 +7,11 @@ extension RedisReply {
         "READONLY", "MASTERDOWN", "NOREPLICAS", "UNBLOCKED", "LOADING", "NOAUTH", "MOVED", "CLUSTERDOWN",
     ]
     /// Messages that indicate the same conditions but have no dedicated error code.
-    private static let reconnectPhrases = ["WAIT cannot be used with", "unauthenticated"]
+    private static let reconnectPhrases = ["WAIT cannot be used with", "unauthenticated", clusterDownPhrase]
+    /// With `cluster-allow-reads-when-down`, a master that is cut off still starts a script.
+    ///
+    /// The first write then fails with this text instead of `CLUSTERDOWN`.
+    private static let clusterDownPhrase = "while the cluster is down"
     private static let maxErrorBytes = 400
 
     /// Whether reconnecting might fix this error, by reauthenticating or by reaching the new master.
@@ -25,7 +29,10 @@ extension RedisReply {
 
     /// Why a server in a Redis Cluster does not serve the command's slot right now, or nil for any other reply.
     var slotError: RedisError? {
-        switch errorText?.prefix(while: { $0 != " " }) {
+        guard let errorText else { return nil }
+        if errorText.contains(Self.clusterDownPhrase) { return .clusterDown }
+
+        return switch errorText.prefix(while: { $0 != " " }) {
         case "MOVED": .slotMoved
         case "ASK", "TRYAGAIN": .slotMigrating
         case "CLUSTERDOWN": .clusterDown
