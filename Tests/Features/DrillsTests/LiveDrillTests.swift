@@ -61,6 +61,13 @@ struct LiveDrillTests {
         #expect(finish().hasPassed == passes)
     }
 
+    @Test mutating func theVerdictNamesTheNodesThatServedNothing() {
+        #expect(finish().text(in: .english).hasSuffix("WARNING: no read was served by b."))
+
+        read(.token(hash: 1, node: "b"))
+        #expect(finish().text(in: .english).hasSuffix("there is a leader."))
+    }
+
     @Test mutating func replacingAnExpiredTokenIsPlanned() {
         status.apps[0].secondsLeft = 30
         recording = LiveRecording(startingWith: status)

@@ -88,8 +88,22 @@ package struct LiveResult: Sendable {
 
     private var takeoverTime: Duration? { recording.stepDownGap ?? recording.lease.takeovers.max() }
 
+    /// The nodes that were up at the start but served no read, and so may be out of the load balancer's reach.
+    private var idleNodes: [String] {
+        let servingNodes = Set(recording.reads.compactMap(\.servingNode))
+        // Either every read failed, or a proxy removes the header that names the node.
+        guard !servingNodes.isEmpty else { return [] }
+        return recording.initialStatus.nodes.map(\.name).filter { !servingNodes.contains($0) }
+    }
+
     private var verdict: Localized {
         guard hasPassed else { return Localized(en: "The drill FAILED.", zh: "演练未通过。") }
+        guard idleNodes.isEmpty else {
+            return Localized(
+                en: "The drill passed with a WARNING: no read was served by \(idleNodes.joined(separator: ", ")).",
+                zh: "演练通过，但有警告：节点 \(idleNodes.joined(separator: "、")) 没有处理任何读取。"
+            )
+        }
         return Localized(
             en: "The drill passed: no read failed, no token was replaced needlessly, and there is a leader.",
             zh: "演练通过：读取全部成功，没有多余的 token 刷新，leader 正常。"
@@ -130,12 +144,11 @@ package struct LiveResult: Sendable {
     private var warnings: [Localized] {
         var warnings: [Localized] = []
         let isCluster = recording.initialStatus.nodeCount > 1
-        let servingNodes = Set(recording.reads.compactMap(\.servingNode))
-        if isCluster, servingNodes.count == 1, let node = servingNodes.first {
+        for node in idleNodes {
             warnings.append(
                 Localized(
-                    en: "only node \(node) served reads; is --url the load balancer that your programs use?",
-                    zh: "只有节点 \(node) 处理了读取，请确认 --url 是业务程序使用的负载均衡地址"
+                    en: "node \(node) served no reads; is --url your load balancer, and can it reach that node?",
+                    zh: "节点 \(node) 没有处理读取，请确认 --url 是负载均衡的地址，且负载均衡能连上该节点"
                 )
             )
         }
