@@ -127,19 +127,20 @@ package final class EventBroker: Sendable {
     ///
     /// A node that has never had a subscriber touches neither Redis nor the disk.
     package func run(role: @escaping @Sendable () -> Role, on host: any NodeAPI) async {
-        let isOnDuty: @Sendable () -> Bool = { self.isOnDuty(as: role()) }
+        let duty: @Sendable () -> DeliveryDuty = { self.duty(as: role()) }
         await withDiscardingTaskGroup { group in
-            group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, isOnDuty: isOnDuty) }
+            group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, duty: duty) }
             if store.shared != nil {
                 group.addTask {
-                    let isPolling = { self.isInUse && (isOnDuty() || self.hasWaitingFetches) }
-                    await self.dispatcher.run(.redis, isPolling: isPolling, isOnDuty: isOnDuty)
+                    let isPolling = { self.isInUse && (!duty().isEmpty || self.hasWaitingFetches) }
+                    await self.dispatcher.run(.redis, isPolling: isPolling, duty: duty)
                 }
             }
             if isInUse {
                 group.addTask { try? await self.store.reencryptOutbox() }
             }
             group.addTask { await self.everySecond(self.store.renewClaims) }
+            group.addTask { await self.monitorDisk(on: host) }
             group.addTask { await self.everySecond(self.reconcile) }
             group.addTask { await self.everySecond { await self.refreshBacklog(on: host) } }
             group.addTask {
@@ -176,14 +177,10 @@ package final class EventBroker: Sendable {
         }
     }
 
-    /// Whether this node should deliver events from Redis.
-    ///
-    /// Normally only the leader does, to preserve order. If there is no leader or it cannot use the queue, every node
-    /// delivers. Claims are atomic, so this only affects ordering.
-    private func isOnDuty(as role: Role) -> Bool {
-        guard !role.isDraining else { return false }
-        guard let leader = role.leader else { return true }
-        return leader == node || overview.isSilent(leader)
+    private func duty(as role: Role) -> DeliveryDuty {
+        var candidates = overview.deliveringPeers(leader: role.leader)
+        candidates[node] = role.isDraining ? nil : monitor.ownReport.unreachable
+        return DeliveryDuty(node: node, leader: role.leader, candidates: candidates)
     }
 
     /// Whether this node has ever had a subscriber.
@@ -411,7 +408,22 @@ package final class EventBroker: Sendable {
         } while await Task.pause(for: Self.roundPeriod)
     }
 
+    /// Tests the disk every second while it is in doubt, and once up front so that no push has to find the fault.
+    private func monitorDisk(on host: any NodeAPI) async {
+        var hasTested = false
+        repeat {
+            if directory.value.subscribers.isEmpty {
+                hasTested = false
+                store.setDiskError(nil)
+            } else if !hasTested || store.diskError != nil {
+                hasTested = true
+                _ = await store.testDisk()
+            }
+        } while await Task.pause(for: Self.roundPeriod)
+    }
+
     private func refreshBacklog(on host: any NodeAPI) async {
+        monitor.setUpNodes(Set(host.members.filter { $0.state == .up }.map(\.name)))
         await monitor.deleteReports(of: host.removedMembers)
         await monitor.refresh()
         let overview = overview

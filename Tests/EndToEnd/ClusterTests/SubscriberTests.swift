@@ -56,6 +56,13 @@ struct CallbackFixture {
         )
     }
 
+    /// Returns the path and query of a push in plain mode, whose signature fits any body.
+    func plainTarget() async throws -> String {
+        let time = try await ProcessResult(running: "date", ["+%s"]).checked().trimmed
+        let signature = Crypto.sha1([keys.token, time, "1"].sorted().joined().utf8).hex
+        return "/callback/\(stable)?timestamp=\(time)&nonce=1&signature=\(signature)"
+    }
+
     /// Sends enough invalid pushes to raise an alarm, and expects each to be rejected.
     func pushWithEveryFlaw() async throws {
         for flaw in SimulatedPusher.Flaw.allCases {
@@ -97,6 +104,29 @@ private let hello = SimulatedPusher.text("confidential")
             try await fixture.cluster.redis.run("SAVE")
             let dump = "\(fixture.cluster.sandbox.path)/\(fixture.cluster.redis.port).rdb"
             #expect(try await ProcessResult(running: "grep", ["-c", "MsgType", dump]).output == "0\n")
+        }
+    }
+
+    @Test func aReplyCannotRunScriptsOnTheConsolesOrigin() async throws {
+        try await CallbackFixture.with("replies: only", isPlain: true) { fixture in
+            let response = try await fixture.cluster.front.send("POST", fixture.plainTarget(), json: hello)
+
+            #expect(response.text.contains("echo: "))
+            #expect(response.header("content-security-policy") == "sandbox")
+        }
+    }
+
+    @Test func anotherNodeDeliversWhenTheLeaderCannotConnect() async throws {
+        try await CallbackFixture.with(nodes: 2) { fixture in
+            let leader = try await fixture.cluster.leader()
+            let terms = fixture.cluster.terms
+            try leader.configure(replacing: fixture.program.url, with: "http://127.0.0.1:1")
+            try await ProcessResult(running: "wxkeeper", ["reload", "--config", leader.file]).checked()
+
+            try await fixture.pushMany(10)
+
+            try await fixture.waitForDeliveries(10)
+            #expect(fixture.cluster.terms == terms)
         }
     }
 
@@ -383,9 +413,7 @@ private let hello = SimulatedPusher.text("confidential")
 
     @Test func aPlainModeSignatureCannotBeReusedForAnotherMessage() async throws {
         try await CallbackFixture.with(nodes: 2, isPlain: true) { fixture in
-            let time = try await ProcessResult(running: "date", ["+%s"]).checked().trimmed
-            let signature = Crypto.sha1([fixture.keys.token, time, "1"].sorted().joined().utf8).hex
-            let target = "/callback/\(stable)?timestamp=\(time)&nonce=1&signature=\(signature)"
+            let target = try await fixture.plainTarget()
 
             #expect(try await fixture.cluster.nodes[0].http.send("POST", target, json: hello).status == 200)
             #expect(try await fixture.cluster.nodes[1].http.send("POST", target, json: hello).status == 200)

@@ -84,12 +84,4 @@ import Testing
         overview.disk.bytes = 50
         #expect(overview.diskAlarms(on: node, at: now) == [.outboxFilling(node, percent: 50)])
     }
-
-    @Test func `a leader that has never published a report counts as silent`() {
-        var overview = InboxOverview()
-        #expect(!overview.isSilent(node))
-
-        overview.knowsAllPeers = true
-        #expect(overview.isSilent(node))
-    }
 }

@@ -99,6 +99,7 @@ import Testing
                     )
                     let first = try makeMonitor("a", Outbox(folder: folder, maxBytes: copy.maxBytes), queue)
                     let second = try makeMonitor("b", copy, queue)
+                    second.setUpNodes([NodeName("a"), NodeName("b")])
                     for _ in 1...4 {
                         await first.refresh()
                         await second.refresh()

@@ -25,6 +25,9 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     /// The event could not be decrypted with the cluster's secret.
     case unreadable
 
+    /// Whether the cause may lie between this node and the subscriber, so that another node could succeed.
+    var isConnectionFailure: Bool { [.hostUnknown, .noConnection, .tls, .broken].contains(self) }
+
     /// Whether the event was delivered but its reply was dropped.
     package var isReplyFailure: Bool { [.unusableReply, .lateReply, .lateWithoutReply].contains(self) }
 }

@@ -8,8 +8,7 @@ import Threads
 
 /// Delivers due events to the subscribers that have a URL, with one `Lane` per subscriber.
 ///
-/// Every node delivers its own rows that Redis has not accepted. Only the node on duty delivers from Redis, which
-/// preserves the order.
+/// Every node delivers its own rows that Redis has not accepted. `DeliveryDuty` decides which node delivers from Redis.
 final class Dispatcher: Sendable {
     private struct State {
         /// The subscribers with due events, as of the last poll or claim.
@@ -64,16 +63,21 @@ final class Dispatcher: Sendable {
     /// A poll is a single query, no matter how many events are waiting. Each source has its own loop, so that neither
     /// delays the other.
     /// - Parameter isPolling: Returns false while this node does not need to poll this source.
-    func run(_ source: Lane.Source, isPolling: () -> Bool, isOnDuty: @escaping @Sendable () -> Bool) async {
+    func run(_ source: Lane.Source, isPolling: () -> Bool, duty: @escaping @Sendable () -> DeliveryDuty) async {
         await withDiscardingTaskGroup { group in
             while await Task.pause(for: Lane.pollPeriod) {
                 let due = isPolling() ? await subscribersWithDueEvents(in: source) : []
                 state.withLock { $0.due[source] = due }
-                guard source == .disk || isOnDuty() else { continue }
 
-                for id in due where canDeliver(to: id) {
+                for id in due where directory.value.subscriber(id)?.client == nil {
+                    guard source == .disk || duty().includes(id) else { continue }
+                    guard canDeliver(to: id) else {
+                        // Another node's configuration may have this subscriber, or allow its address.
+                        monitor.setReachable(false, id)
+                        continue
+                    }
                     guard state.withLock({ $0.runningLanes.insert(id).inserted }) else { continue }
-                    group.addTask { await self.runLane(of: id, isOnDuty: isOnDuty) }
+                    group.addTask { await self.runLane(of: id, isOnDuty: { duty().includes(id) }) }
                 }
             }
         }
@@ -131,9 +135,10 @@ final class Dispatcher: Sendable {
                 case .finished(let event, let failure):
                     lane.finish(event.id, failure: failure, at: .now)
                     slots.removeLast()
+                    let isHandedOver = failure?.isConnectionFailure == true && !isOnDuty()
                     // Settle in the background, so that the next event does not wait for the store.
                     group.addTask {
-                        await self.store.settle(event, isDelivered: failure == nil)
+                        await self.store.settle(event, isDelivered: failure == nil, backsOff: !isHandedOver)
                         return .settled
                     }
                 case .settled, nil:
@@ -189,6 +194,7 @@ final class Dispatcher: Sendable {
     private func deliver(_ event: StoredEvent) async -> DeliveryFailure? {
         do {
             try await send(event)
+            monitor.setReachable(true, event.subscriber)
             return nil
         } catch {
             monitor.recordFailure(error, of: event.subscriber)

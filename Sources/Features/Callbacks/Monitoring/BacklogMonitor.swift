@@ -33,9 +33,11 @@ final class BacklogMonitor: Sendable {
         /// The last outbox summary that was read successfully.
         var summary: Outbox.Summary
         var overview = InboxOverview()
+        var upNodes: Set<NodeName> = []
+        /// When each entry in `own.unreachable` expires.
+        var unreachableUntil: [Subscriber.ID: ContinuousClock.Instant] = [:]
         var lastReading: Reading?
         var firstReadingAt: ContinuousClock.Instant?
-        var isDiskTested = false
         var hasPurged = false
         var expiryClock = ExpiryClock()
     }
@@ -47,6 +49,10 @@ final class BacklogMonitor: Sendable {
     private static let discardPollPeriod = Duration.milliseconds(200)
     /// Allows for concurrent exchanges that reach Redis out of order, so they are not mistaken for a rollback.
     private static let rollbackTolerance: TimeInterval = 1
+    /// How long a node leaves a subscriber to the others before it tries again, which may delay a few events.
+    private static let unreachableDuration = Duration.seconds(300)
+    /// Limits the size of the report.
+    private static let maxUnreachable = 1000
 
     private let store: EventStore
     private let relay: Relay
@@ -70,12 +76,36 @@ final class BacklogMonitor: Sendable {
     func recordFailure(_ cause: DeliveryFailure, of subscriber: Subscriber.ID) {
         let failure = DatedFailure(cause: cause, at: .now)
         state.withLock { $0.own.queues[subscriber, default: QueueReport()].lastFailure = failure }
+        if cause.isConnectionFailure {
+            setReachable(false, subscriber)
+        }
+    }
+
+    /// Records whether this node can deliver to a subscriber.
+    func setReachable(_ isReachable: Bool, _ subscriber: Subscriber.ID) {
+        state.withLock { state in
+            if isReachable {
+                state.own.unreachable.remove(subscriber)
+                state.unreachableUntil[subscriber] = nil
+            } else if state.own.unreachable.count < Self.maxUnreachable {
+                state.own.unreachable.insert(subscriber)
+                state.unreachableUntil[subscriber] = .now + Self.unreachableDuration
+            }
+        }
+    }
+
+    /// Sets `InboxOverview.upNodes` for the next `refresh`.
+    func setUpNodes(_ nodes: Set<NodeName>) {
+        state.withLock { $0.upNodes = nodes }
     }
 
     // MARK: Reports
 
     /// Drops expired events, publishes this node's report and reads the other nodes' reports.
     func refresh() async {
+        for (subscriber, expiry) in state.withLock({ $0.unreachableUntil }) where expiry < .now {
+            setReachable(true, subscriber)
+        }
         await purgeIfSuspended()
         await exchangeReports()
         if await processDiscardRequests() {
@@ -102,7 +132,7 @@ final class BacklogMonitor: Sendable {
 
     private func exchangeReports() async {
         let time = state.withLock { $0.expiryClock.time(given: .now, at: .now) }
-        let diskError = await readOutbox(at: time)
+        await readOutbox(at: time)
         let (own, summary) = state.withLock { ($0.own, $0.summary) }
 
         var overview = InboxOverview(own: own, redis: nil)
@@ -115,7 +145,7 @@ final class BacklogMonitor: Sendable {
                 )
                 let peers = await peers(in: snapshot, besides: PeerReport(outbox: summary.id, age: .zero, content: own))
                 overview = InboxOverview(own: own, peers: peers, redis: snapshot)
-                overview.knowsAllPeers = timeSinceFirstReading > PeerReport.maxRunningAge
+                overview.knowsAllPeers = timeSinceFirstReading > PeerReport.staleAfter
                 overview.redis = InboxOverview.Usage(bytes: snapshot.bytes, maxBytes: shared.budget.eventBytes)
                 try? await store.outbox.retryNow(Self.emptiedQueues(of: own, in: snapshot))
             } catch {
@@ -124,32 +154,25 @@ final class BacklogMonitor: Sendable {
             store.setRedisReachable(overview.redisError == nil)
         }
         overview.disk = InboxOverview.Usage(bytes: summary.bytes, maxBytes: store.outbox.maxBytes)
-        overview.diskError = diskError
+        overview.upNodes = state.withLock { $0.upNodes }
+        overview.diskError = store.diskError
         overview.damagedAt = summary.damagedAt
         state.withLock { $0.overview = overview }
     }
 
-    /// Updates this node's report from the outbox, and returns any disk error.
-    private func readOutbox(at time: Date) async -> StoreError? {
-        // Test the disk up front, so that operators learn it is unwritable before a push fails.
-        if store.diskError != nil || !state.withLock({ $0.isDiskTested }) {
-            await store.testDisk()
-            state.withLock { $0.isDiskTested = true }
-        }
-
-        var error = store.diskError
+    /// Updates this node's report from the outbox.
+    private func readOutbox(at time: Date) async {
         do throws(StoreError) {
             try await store.outbox.expire(at: time)
             let summary = try await store.outbox.summary()
             state.withLock { $0.summary = summary }
-        } catch let readingError {
-            error = error ?? readingError
+        } catch {
+            store.setDiskError(store.diskError ?? error)
         }
 
         // If Redis is rejecting the script, report that error rather than full queues.
         let fullQueues = store.shared?.recentRejection == nil ? relay.fullQueues : []
         state.withLock { $0.own.update(from: $0.summary.queues, fullQueues: fullQueues, at: .now) }
-        return error
     }
 
     /// Decrypts the other nodes' reports, adjusts them for any data loss in Redis, and deletes obsolete ones.
@@ -166,16 +189,16 @@ final class BacklogMonitor: Sendable {
             }
             // Nodes cloned from the same state directory share an outbox id and overwrite each other's reports. The
             // node whose name sorts last picks a new id.
-            if reports.contains(where: { $0.outbox == own.outbox && $0.isRunning && $0.content.node < own.content.node }
-            ) {
+            let lastWriter = reports.first { $0.outbox == own.outbox }?.content.node
+            if let lastWriter, lastWriter < own.content.node, state.withLock({ $0.upNodes.contains(lastWriter) }) {
                 try? await store.outbox.renewID()
             }
         }
 
-        let nodesWithOutbox = (peers + [own]).filter { $0.isRunning && $0.hasOutbox }.map(\.content.node)
+        let nodesWithOutbox = (peers + [own]).filter { !$0.isStale && $0.hasOutbox }.map(\.content.node)
         var current: [PeerReport] = []
         for var peer in peers {
-            peer.isReplaced = !peer.isRunning && nodesWithOutbox.contains(peer.content.node)
+            peer.isReplaced = peer.isStale && nodesWithOutbox.contains(peer.content.node)
             if peer.isReplaced, peer.content.unqueuedCount > 0, peer.content.lostAt == nil {
                 peer.content.lostAt = .now
                 await publish(peer)
@@ -216,10 +239,10 @@ final class BacklogMonitor: Sendable {
         }
         guard hasLostEverything || !lostQueues.isEmpty else { return [] }
 
-        let running = reports.filter(\.isRunning).map(\.outbox)
-        return last.peers.filter { !running.contains($0.outbox) }.map { peer in
+        let fresh = reports.filter { !$0.isStale }.map(\.outbox)
+        return last.peers.filter { !fresh.contains($0.outbox) }.map { peer in
             var peer = peer.afterLosing(lostQueues)
-            peer.age += .now - last.at + PeerReport.maxRunningAge
+            peer.age += .now - last.at + PeerReport.staleAfter
             return peer
         }
     }
@@ -259,8 +282,10 @@ final class BacklogMonitor: Sendable {
         let deadline = ContinuousClock.now + Self.discardTimeout
         repeat {
             await refresh()
-            let isConfirmed = overview.peers.allSatisfy { !$0.isRunning || $0.content.discarded[request] != nil }
-            if isConfirmed || .now > deadline { break }
+            let reports = overview.peers.map(\.content)
+            let awaited = overview.upNodes.intersection(reports.map(\.node))
+            let confirmed = (reports + [ownReport]).filter { $0.discarded[request] != nil }.map(\.node)
+            if awaited.isSubset(of: confirmed) || .now > deadline { break }
         } while await Task.pause(for: Self.discardPollPeriod)
 
         let own = ownReport
@@ -269,7 +294,7 @@ final class BacklogMonitor: Sendable {
         let queuedCount = try await store.shared?.discard(subscriber) ?? 0
 
         // Update stopped nodes' reports too. This clears the alarm if a node's disk is permanently lost.
-        for var peer in peers where !peer.isRunning {
+        for var peer in peers where peer.content.discarded[request] == nil {
             peer.content.queues[subscriber] = nil
             await publish(peer)
         }
@@ -285,8 +310,9 @@ final class BacklogMonitor: Sendable {
     /// Handles pending discard requests, and returns whether there are new results to publish.
     private func processDiscardRequests() async -> Bool {
         let own = ownReport
-        let running = [own] + overview.peers.filter(\.isRunning).map(\.content)
-        let requests = Dictionary(running.flatMap(\.discardRequests).map { ($0.key, $0.value) }) { first, _ in first }
+        // A request that a crashed process left behind must not delete newer events.
+        let reports = [own] + overview.peers.filter { !$0.isStale }.map(\.content)
+        let requests = Dictionary(reports.flatMap(\.discardRequests).map { ($0.key, $0.value) }) { first, _ in first }
         state.withLock { $0.own.discarded = $0.own.discarded.filter { requests[$0.key] != nil } }
 
         var hasDiscarded = false

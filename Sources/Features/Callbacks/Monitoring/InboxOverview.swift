@@ -40,6 +40,8 @@ package struct InboxOverview: Sendable {
     /// When this node last found its outbox damaged or replaced.
     var damagedAt: Date?
     var peers: [PeerReport] = []
+    /// The members that are up in the node's view of the cluster.
+    var upNodes: Set<NodeName> = []
     /// Whether this node has been reading reports long enough to have seen every active peer.
     var knowsAllPeers = false
 
@@ -71,10 +73,18 @@ package struct InboxOverview: Sendable {
         return counts
     }
 
-    /// Whether another node publishes no reports, and so cannot be delivering from Redis.
-    func isSilent(_ node: NodeName) -> Bool {
-        let reports = peers.filter { $0.content.node == node }
-        return reports.isEmpty ? knowsAllPeers : !reports.contains(where: \.isRunning)
+    /// Returns the peers for `DeliveryDuty.candidates`.
+    ///
+    /// Being up is not enough. A node that publishes no reports has no subscribers, or cannot use the queues.
+    func deliveringPeers(leader: NodeName?) -> [NodeName: Set<Subscriber.ID>] {
+        var candidates: [NodeName: Set<Subscriber.ID>] = [:]
+        if let leader, !knowsAllPeers {
+            candidates[leader] = []
+        }
+        for peer in peers where upNodes.contains(peer.content.node) && !peer.isStale {
+            candidates[peer.content.node] = peer.content.unreachable
+        }
+        return candidates
     }
 
     package func queue(of subscriber: Subscriber.ID) -> Queue {

@@ -38,6 +38,8 @@ struct NodeReport: Codable, Equatable, Sendable {
 
     let node: NodeName
     var queues: [Subscriber.ID: QueueReport] = [:]
+    /// The subscribers that this node cannot reach, and leaves to other nodes.
+    var unreachable: Set<Subscriber.ID> = []
     /// The backlogs that this node asks every node to delete.
     var discardRequests: [UInt64: Subscriber.ID] = [:]
     /// The number of unqueued events deleted for each completed discard request.
@@ -80,7 +82,7 @@ struct NodeReport: Codable, Equatable, Sendable {
 
 /// Another node's latest report.
 struct PeerReport: Sendable {
-    static let maxRunningAge = Duration.seconds(5)
+    static let staleAfter = Duration.seconds(5)
 
     let outbox: String
     /// The report's age, according to Redis's clock.
@@ -89,7 +91,10 @@ struct PeerReport: Sendable {
     /// Whether the node restarted with a different outbox, abandoning the events in this one.
     var isReplaced = false
 
-    var isRunning: Bool { age < Self.maxRunningAge }
+    /// Whether the report is no longer being updated.
+    ///
+    /// Its node may still be up, for example with another outbox.
+    var isStale: Bool { age >= Self.staleAfter }
 
     /// Whether the node was able to read its outbox.
     ///

@@ -61,17 +61,28 @@ final class EventStore: Sendable {
         }
     }
 
-    /// The error from the last attempt to store events, or nil if it succeeded.
+    /// The last disk error, until a test write succeeds.
     var diskError: StoreError? { state.withLock { $0.diskError } }
 
-    /// Performs a test write and updates `diskError`.
-    func testDisk() async {
+    func setDiskError(_ error: StoreError?) {
+        state.withLock { $0.diskError = error }
+    }
+
+    /// Performs a test write, updates `diskError`, and returns whether the write succeeded.
+    ///
+    /// A disk that has rejected a write must have room to spare, or the fault would flap while it is nearly full.
+    func testDisk() async -> Bool {
+        let previous = diskError
         do {
-            _ = try await outbox.add([])
-            state.withLock { $0.diskError = nil }
+            try await outbox.testWrite(needsHeadroom: previous != nil && previous != .timedOut)
         } catch {
-            state.withLock { $0.diskError = error }
+            setDiskError(error)
+            return false
         }
+        if previous != nil {
+            setDiskError(nil)
+        }
+        return true
     }
 
     /// Records whether Redis is reachable, so that pushes and deliveries can skip it during an outage.
@@ -113,12 +124,11 @@ final class EventStore: Sendable {
         let addition = await additions.submit((arrival, isOffered: queue != nil))
         switch addition {
         case .success(.added(let newOnDisk)):
-            state.withLock { $0.diskError = nil }
             return await share(newOnDisk, of: arrival, through: queue)
         case .success(.reusedSignature):
             return .reusedSignature
         case .failure(let error):
-            state.withLock { $0.diskError = error }
+            setDiskError(error)
             return nil
         }
     }
@@ -212,8 +222,10 @@ final class EventStore: Sendable {
     }
 
     /// Releases the claim on a registered event, and schedules a retry unless it was delivered.
-    func settle(_ event: StoredEvent, isDelivered: Bool) async {
-        let delay = StoredEvent.backoff(receivedAt: event.receivedAt, now: .now)
+    ///
+    /// - Parameter backsOff: Pass false if another node will make the next attempt.
+    func settle(_ event: StoredEvent, isDelivered: Bool, backsOff: Bool = true) async {
+        let delay = backsOff ? StoredEvent.backoff(receivedAt: event.receivedAt, now: .now) : StoredEvent.minBackoff
         await record([isDelivered ? .delivered(event.key) : .postponed(event.key, by: delay)])
         state.withLock { _ = $0.claims.remove(event.key) }
     }

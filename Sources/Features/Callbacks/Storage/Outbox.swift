@@ -105,22 +105,28 @@ struct Outbox: Sendable {
 
     // MARK: Adding
 
-    /// Syncs up to a hundred arrivals to disk, or tests the disk if there are none.
+    /// Syncs up to a hundred arrivals to disk.
     ///
     /// Pass `isOffered` for an arrival that is about to be offered. Otherwise the replier's row is claimed as it is
     /// inserted.
     func add(_ arrivals: [(arrival: Arrival, isOffered: Bool)]) async throws(StoreError) -> [Addition] {
         try await database.write(.durableAddition) { db in
-            // Force a write, so that the test fails if the disk is broken.
-            if arrivals.isEmpty {
-                try db.execute(sql: "PRAGMA user_version = 1")
-            }
             let additions = try arrivals.map { try Self.add($0.arrival, isOffered: $0.isOffered, to: db) }
             try db.run("DELETE FROM note WHERE position <= (SELECT max(position) FROM note) - ?", Self.maxNotes)
             try dropOldReceipts(in: db)
             try shrink(db)
             return additions
         }
+    }
+
+    /// Syncs a test write to disk.
+    ///
+    /// - Parameter needsHeadroom: See `NodeDatabase.checkHeadroom`.
+    func testWrite(needsHeadroom: Bool) async throws(StoreError) {
+        if needsHeadroom {
+            try await database.checkHeadroom()
+        }
+        try await database.write(.durableAddition) { try $0.execute(sql: "PRAGMA user_version = 1") }
     }
 
     private static func add(_ arrival: Arrival, isOffered: Bool, to db: Database) throws -> Addition {

@@ -239,10 +239,10 @@ package final class SharedQueue: Sendable {
         return snapshot
     }
 
-    /// Rewrites the report of a node that is not running, or deletes it if the text is empty.
+    /// Rewrites a stale report, or deletes it if the text is empty.
     func replace(_ report: Snapshot.Report) async throws(StoreError) {
-        let maxRunningAge = "\(PeerReport.maxRunningAge.milliseconds)"
-        try await run("replaceReport", [report.outbox, "\(report.age.milliseconds)", report.text, maxRunningAge])
+        let staleAfter = "\(PeerReport.staleAfter.milliseconds)"
+        try await run("replaceReport", [report.outbox, "\(report.age.milliseconds)", report.text, staleAfter])
     }
 
     /// Returns the notes for the last 100 events, newest first.

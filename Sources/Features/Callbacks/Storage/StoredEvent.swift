@@ -12,6 +12,7 @@ struct StoredEvent: Equatable, Identifiable, Sendable {
 
     /// How long delivery is attempted.
     static let maxAge = Duration.seconds(3 * 86_400)
+    static let minBackoff = Duration.seconds(1)
 
     let subscriber: Subscriber.ID
     /// 32 hexadecimal digits, the same for every subscriber.
@@ -27,7 +28,7 @@ struct StoredEvent: Equatable, Identifiable, Sendable {
     /// 30 seconds.
     static func backoff(receivedAt: Date, now: Date) -> Duration {
         let age = Duration.seconds(now.timeIntervalSince(receivedAt))
-        return min(max(age / 2, .seconds(1)), .seconds(25))
+        return min(max(age / 2, minBackoff), .seconds(25))
     }
 }
 

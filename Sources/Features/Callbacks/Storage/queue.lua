@@ -397,9 +397,9 @@ function scripts.exchangeReports(outbox, text, nodeTime)
 end
 
 -- Leaves a recent report unchanged, because the node may have restarted in the meantime.
-function scripts.replaceReport(outbox, age, text, maxRunningAge)
+function scripts.replaceReport(outbox, age, text, staleAfter)
   local time = (redis.call('HGET', reportsKey, outbox) or ''):match('^%d+')
-  if time and now - time < tonumber(maxRunningAge) then return 0 end
+  if time and now - time < tonumber(staleAfter) then return 0 end
   if text == '' then return redis.call('HDEL', reportsKey, outbox) end
   return redis.call('HSET', reportsKey, outbox, digits(now - age) .. ' ' .. text)
 end

@@ -93,6 +93,11 @@ package final class Connection: Sendable {
         channel.triggerUserOutboundEvent(ContinueEvent(), promise: nil)
     }
 
+    /// Closes the connection without a response.
+    package func abort() {
+        channel.close(promise: nil)
+    }
+
     package func markInputClosed() {
         isInputClosed.store(true, ordering: .relaxed)
     }

@@ -31,6 +31,8 @@ package final class NodeDatabase: Sendable {
     private static let timeout = Duration.seconds(3)
     /// Twice the space needed to rewrite the state file of the largest installation.
     package static let minFreeBytes = 128 << 20
+    /// More than the WAL files grow and shrink by.
+    private static let headroomBytes = 16 << 20
     /// Without this limit, commands would pile up while the disk hangs.
     private static let maxWaitingCommands = 2000
     /// Other commands wait while the file is rebuilt, so that has to take much less than `timeout`.
@@ -128,6 +130,17 @@ package final class NodeDatabase: Sendable {
         }
     }
 
+    /// Throws unless a disk that was full has enough room again that it will not fill up with the next few writes.
+    ///
+    /// This really writes a megabyte, because the free space does not reflect quotas.
+    package func checkHeadroom() async throws(StoreError) {
+        try await write { db in
+            try self.requireFreeSpace(plus: Self.headroomBytes)
+            try db.execute(sql: "CREATE TABLE IF NOT EXISTS scratch AS SELECT zeroblob(1 << 20)")
+        }
+        try await write(.removal) { try $0.execute(sql: "DROP TABLE scratch") }
+    }
+
     /// Erases the bytes of deleted and overwritten rows from the file and its WAL.
     ///
     /// `secure_delete` misses the copies that SQLite leaves in a page when it moves rows, so this also rebuilds the
@@ -217,13 +230,13 @@ package final class NodeDatabase: Sendable {
         Glibc.close(descriptor)
     }
 
-    private func requireFreeSpace() throws(StoreError) {
+    private func requireFreeSpace(plus extraBytes: Int = 0) throws(StoreError) {
         var disk = statvfs()
         // SAFETY: `statvfs` reads the path and fills the struct, and keeps no pointer to either.
         guard unsafe statvfs(directory, &disk) == 0 else { throw .file(directory) }
         // Use `Double`, because a file system may report any values and an integer overflow would trap.
         let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
-        guard freeBytes >= Double(minFreeBytes) else { throw .file(path, code: ENOSPC) }
+        guard freeBytes >= Double(minFreeBytes) + Double(extraBytes) else { throw .file(path, code: ENOSPC) }
     }
 
     // MARK: Recovery

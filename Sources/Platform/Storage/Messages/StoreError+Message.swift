@@ -260,7 +260,7 @@ extension StoreError {
                 en: "the disk that holds \(path) has less than 128 MB free",
                 zh: "\(path) 所在磁盘的剩余空间不足 128 MB"
             )
-            advice = Localized(en: "free up disk space", zh: "请清理磁盘")
+            advice = Localized(en: "make at least 150 MB available", zh: "请清理磁盘，至少留出 150 MB")
         case .rejected(.file(_, let path)):
             summary = Localized(en: "cannot read or write \(path)", zh: "无法读写 \(path)")
             advice = Localized(en: "check its owner, its permissions and the disk", zh: "请检查属主、权限和磁盘")
