@@ -74,8 +74,8 @@ services:
       - sh
       - -c
       - |
-        sed 's/bind 127.0.0.1:/bind 0.0.0.0:/; s/127.0.0.1:213\([123]\)/10.213.0.1\1:2130/' /haproxy.cfg >/tmp/haproxy.cfg
-        sed -i 's/^## //; s/bind :80/bind :2180/; s/127.0.0.1:218\([123]\)/10.213.0.1\1:2180/' /tmp/haproxy.cfg
+        sed 's/ 10.0.0.1/ 10.213.0.1/; s/PUBLIC_PORT 0/PUBLIC_PORT 2180/' /haproxy.cfg >/tmp/haproxy.cfg
+        sed -i 's/bind 127.0.0.1:/bind :/; s/bind :80/bind :2180/' /tmp/haproxy.cfg
         exec haproxy -W -db -f /tmp/haproxy.cfg
     volumes: ["./haproxy/haproxy.cfg:/haproxy.cfg:ro"]
     ports:

@@ -59,6 +59,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 2
             failureThreshold: 3
+          # A degraded node leaves the Services within 20 seconds only if this runs at least every 2 seconds.
+          # Do not use /readyz?strict: a Redis outage would then remove every node.
           readinessProbe:
             httpGet: { path: /readyz, port: http }
             periodSeconds: 2

@@ -49,7 +49,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aReadWaitsWhenAllNodesTimeOutOnTheirHealthChecks() async throws {
+    @Test func requestsWaitWhenAllNodesTimeOutOnTheirHealthChecks() async throws {
         try await withCluster {
             $0.balancers = [.haproxy]
             $0.hasLongTimeouts = false
@@ -59,17 +59,27 @@ import WeChatSimulator
             }
             try await eventually("HAProxy marks every node as down") {
                 let log = cluster.sandbox.output
-                return cluster.nodes.allSatisfy { log.contains("Server alive/\($0.name) is DOWN") }
+                return ["preferred", "ready", "fallback"].allSatisfy { backend in
+                    cluster.nodes.allSatisfy { log.contains("Server \(backend)/\($0.name) is DOWN") }
+                }
             }
 
-            // One read goes to each node, and the first node stays frozen.
-            async let tokens = cluster.nodes.concurrentMap { _ in await cluster.front.token(of: stable) }
-            // Give the reads time to arrive. If HAProxy were going to reject them, it would do so immediately.
+            let front = cluster.front
+            let code = cluster.wechat.issueCode(for: stable)
+            async let token = front.token(of: stable)
+            async let call = front.get(cluster.gatewayTarget("echo"))
+            async let login = curl([loginURL(at: front, key: cluster.plan.callerKey, code: code)])
+            async let publicResponse = cluster.publicFront.get("/livez")
+            // Give the requests time to arrive. If HAProxy were going to reject them, it would do so immediately.
             try await Task.sleep(for: .milliseconds(500))
-            for node in cluster.nodes.dropFirst() {
+            for node in cluster.nodes {
                 node.send(.resume)
             }
-            #expect(await !tokens.contains(nil))
+
+            #expect(await token != nil)
+            #expect(try await call["method"] == "GET")
+            #expect(try await login.contains("session_key"))
+            #expect(try await publicResponse.status == 200)
         }
     }
 

@@ -1,6 +1,4 @@
 /// A load balancer that runs the configuration from `deploy/`, adapted to a cluster's addresses and paths.
-///
-/// In both shipped files the balancer listens on port 2130, and nodes a, b and c on 2131, 2132 and 2133.
 package enum Balancer: String, CaseIterable, Sendable {
     case haproxy, nginx
 
@@ -27,71 +25,75 @@ package enum Balancer: String, CaseIterable, Sendable {
     }
 
     private func configuration(port: Int, for cluster: Cluster) -> String {
-        let shippedFile = self == .haproxy ? PackageResources.haproxy_cfg : PackageResources.nginx_conf
-        var text = String(decoding: shippedFile, as: UTF8.self)
+        var text =
+            switch self {
+            case .haproxy: Self.haproxyConfiguration(port: port, for: cluster)
+            case .nginx: Self.nginxConfiguration(port: port, for: cluster)
+            }
 
         // Treat the rest of the loopback range as the internet, so that a test can connect as an outsider.
         text.replace("127.0.0.0/8", with: "127.0.0.0/16")
-        if let certificate = cluster.certificate {
-            addTLS(to: &text, with: certificate)
-        }
         if cluster.plan.hasLongTimeouts {
-            extendTimeouts(in: &text)
+            let shortTimeout =
+                /(?<setting>timeout (?:connect|check|queue|server|http-request)|_timeout| time) (?:500ms|\ds)/
+            text.replace(shortTimeout) { match in "\(match.setting) 20s" }
         }
-        adaptForUnprivilegedUser(&text, folder: cluster.sandbox.path)
-
-        let lines = text.split(separator: "\n").flatMap { rewritePorts($0, port: port, nodes: cluster.nodes) }
-        return lines.joined(separator: "\n") + "\n"
+        return text
     }
 
-    private func addTLS(to text: inout String, with certificate: Certificate) {
-        switch self {
-        case .haproxy:
+    private static func haproxyConfiguration(port: Int, for cluster: Cluster) -> String {
+        var text = String(decoding: PackageResources.haproxy_cfg, as: UTF8.self)
+        if let certificate = cluster.certificate {
             text.replace(":2130", with: ":2130 ssl crt \(certificate.path)")
-            text.replace(":2131", with: ":2131 ssl ca-file \(certificate.path)")
-        case .nginx:
+            text.replace("# default-server ssl", with: "default-server ssl")
+            text.replace("/etc/haproxy/wxkeeper-ca.pem", with: certificate.path)
+        }
+        text.replace(":2130", with: ":\(port)")
+        // The name of the internal socket must also be unique on the machine.
+        text.replace("wxkeeper-2130", with: "wxkeeper-\(port)")
+        text.replace("PUBLIC_PORT 0", with: "PUBLIC_PORT 80")
+        text.replace("bind :80\n", with: "bind 127.0.0.1:\(cluster.publicFront.port)\n")
+
+        // Stay within an unprivileged user's limit on open files.
+        text.replace("maxconn 8000", with: "maxconn 1600")
+        text.replace("maxconn 4000", with: "maxconn 800")
+        text.replace("maxconn 1000", with: "maxconn 400")
+
+        // Here the nodes share an address and differ in their ports. The lines for node a serve as the template.
+        text.replace("10.0.0.11", with: "127.0.0.1")
+        text.replace(/\n +server [bc]\b.*/, with: "")
+        return text.replacing(/\n +server a\b.*/) { match in
+            let lines = cluster.nodes.map { node in
+                String(match.output)
+                    .replacing("server a", with: "server \(node.name)")
+                    .replacing("/a", with: "/\(node.name)")
+                    .replacing("$NODE_PORT", with: "\(node.http.port)")
+                    .replacing("$PUBLIC_PORT", with: "\(node.publicPort)")
+            }
+            return lines.joined()
+        }
+    }
+
+    private static func nginxConfiguration(port: Int, for cluster: Cluster) -> String {
+        var text = String(decoding: PackageResources.nginx_conf, as: UTF8.self)
+        if let certificate = cluster.certificate {
             let files = "ssl_certificate \(certificate.path); ssl_certificate_key \(certificate.keyPath)"
             text.replace(":2130", with: ":2130 ssl; \(files)")
             text.replace("http://", with: "https://")
         }
-    }
+        text.replace(":2130", with: ":\(port)")
 
-    /// Raises every timeout below 10 seconds to 20.
-    private func extendTimeouts(in text: inout String) {
-        let shortTimeout = /(?<setting>timeout (?:connect|check|queue|server|http-request)|_timeout) (?:500ms|\ds)/
-        text.replace(shortTimeout) { match in "\(match.setting) 20s" }
-    }
+        // Move the files to where an unprivileged user can write them.
+        let temporaryPaths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map {
+            "\($0)_temp_path \(cluster.sandbox.path);"
+        }
+        text.replace("http {", with: "http {" + temporaryPaths.joined())
+        text.replace("/var/log/nginx/wxkeeper.log", with: "/dev/stdout")
 
-    /// Lowers HAProxy's connection limits and moves nginx's files, so that both can run without root.
-    private func adaptForUnprivilegedUser(_ text: inout String, folder: String) {
-        switch self {
-        case .haproxy:
-            text.replace("maxconn 8000", with: "maxconn 1600")
-            text.replace("maxconn 4000", with: "maxconn 800")
-        case .nginx:
-            let temporaryPaths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map {
-                "\($0)_temp_path \(folder);"
-            }
-            text.replace("http {", with: "http {" + temporaryPaths.joined())
-            text.replace("/var/log/nginx/wxkeeper.log", with: "/dev/stdout")
+        // The lines for the first node serve as the template.
+        text.replace(/\n +server \S+:213[23].*/, with: "")
+        return text.replacing(/\n +server \S+:2131.*/) { match in
+            cluster.nodes.map { String(match.output).replacing(":2131", with: ":\($0.http.port)") }.joined()
         }
-    }
-
-    /// Rewrites a configuration line to use the cluster's ports.
-    ///
-    /// The line for node a is repeated for each node, and the lines for b and c are dropped.
-    private func rewritePorts(_ line: Substring, port: Int, nodes: [LabNode]) -> [Substring] {
-        if line.contains(":2132") || line.contains(":2133") {
-            return []
-        }
-        if line.contains(":2131") {
-            return nodes.map { node in
-                line.replacing(":2131", with: ":\(node.http.port)")
-                    .replacing("server a ", with: "server \(node.name) ")
-                    .replacing("read/a", with: "read/\(node.name)")
-            }
-        }
-        // The name of HAProxy's internal socket must also be unique on the machine.
-        return [line.replacing(":2130", with: ":\(port)").replacing("wxkeeper-2130", with: "wxkeeper-\(port)")]
     }
 }

@@ -16,6 +16,7 @@ package struct Cluster: Sendable {
     package private(set) var nodes: [LabNode] = []
     /// A client for each balancer, in the plan's order.
     package private(set) var fronts: [LabClient] = []
+    private var haproxyPublicFront: LabClient?
 
     /// Starts a cluster, runs `body` once every node serves every token, and then kills all processes.
     ///
@@ -54,6 +55,9 @@ package struct Cluster: Sendable {
 
     /// The client for the first balancer, or for the first node if there is no balancer.
     package var front: LabClient { fronts.first ?? nodes[0].http }
+
+    /// Where WeChat sends its pushes: HAProxy's public port, or ``front`` if the plan has no HAProxy.
+    package var publicFront: LabClient { haproxyPublicFront ?? front }
 
     /// How many tokens WeChat has issued so far.
     package var issuedTokens: Int { wechat.calls.count { $0.result == .issued } }
@@ -185,6 +189,9 @@ package struct Cluster: Sendable {
         for _ in plan.balancers {
             fronts.append(try makeClient(for: .balancer))
         }
+        if plan.balancers.contains(.haproxy) {
+            haproxyPublicFront = LabClient(port: try sandbox.port(), key: plan.key, caFile: nil)
+        }
         for (index, name) in plan.nodeNames.enumerated() {
             let node = try await makeNode(name, index: index, redisPort: redisPort)
             nodes.append(node)
@@ -209,12 +216,20 @@ package struct Cluster: Sendable {
         let redisBase = plan.hasTLS ? "rediss://127.0.0.1" : "redis://127.0.0.1"
         let addresses = ClusterPlan.NodeAddresses(
             port: http.port,
+            publicPort: try sandbox.port(),
             advertisedURL: "\(httpBase):\(relays[.peers]?.port ?? http.port)",
             redisURL: sentinel?.url ?? redisCluster?.url ?? "\(redisBase):\(relays[.redis]?.port ?? redisPort)",
             wechatURL: "\(httpBase):\(relays[.wechat]?.port ?? wechat.port)"
         )
 
-        let node = LabNode(name: name, http: http, relays: relays, arguments: plan.arguments, sandbox: sandbox)
+        let node = LabNode(
+            name: name,
+            http: http,
+            publicPort: addresses.publicPort,
+            relays: relays,
+            arguments: plan.arguments,
+            sandbox: sandbox
+        )
         try node.writeConfiguration(plan.configuration(ofNode: name, at: addresses, certificate: certificate))
         return node
     }

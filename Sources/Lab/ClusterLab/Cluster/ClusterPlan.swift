@@ -106,6 +106,7 @@ extension ClusterPlan {
     /// The part of a node's configuration that differs from node to node.
     struct NodeAddresses {
         let port: Int
+        let publicPort: Int
         let advertisedURL: String
         let redisURL: String
         let wechatURL: String
@@ -132,6 +133,7 @@ extension ClusterPlan {
         }
         // A stopping node must keep serving until the balancers' health checks notice.
         let drain = balancers.isEmpty ? "0s" : "3s"
+        let publicListener = balancers.contains(.haproxy) ? "public: 127.0.0.1:\(addresses.publicPort)" : ""
 
         let cluster = """
             cluster:
@@ -151,6 +153,7 @@ extension ClusterPlan {
               drain: \(drain)
               trusted-proxies: [127.0.0.1]
               subscriber-networks: [127.0.0.0/8, 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]
+              \(publicListener)
               \(listenerTLS)
               \(peersCA)
             wechat:

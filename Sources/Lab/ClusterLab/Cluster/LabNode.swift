@@ -14,15 +14,25 @@ package final class LabNode: Sendable {
 
     package let name: String
     package let http: LabClient
+    /// The port of `node.public`, which is open only if the plan has HAProxy.
+    let publicPort: Int
     /// Empty unless the plan has relays.
     package let relays: [Link: TCPRelay]
     private let arguments: [String]
     private let sandbox: Sandbox
     private let processes = Mutex<[ChildProcess]>([])
 
-    init(name: String, http: LabClient, relays: [Link: TCPRelay], arguments: [String], sandbox: Sandbox) {
+    init(
+        name: String,
+        http: LabClient,
+        publicPort: Int,
+        relays: [Link: TCPRelay],
+        arguments: [String],
+        sandbox: Sandbox
+    ) {
         self.name = name
         self.http = http
+        self.publicPort = publicPort
         self.relays = relays
         self.arguments = arguments
         self.sandbox = sandbox

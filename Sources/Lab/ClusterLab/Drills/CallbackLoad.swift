@@ -6,7 +6,7 @@ package import WeChatSimulator
 /// Generates callback traffic for a dedicated app, and records what its four subscribers receive.
 ///
 /// `bot` and `crm` are push subscribers, and `bot` also replies. `worker` pulls from `/events`, and `laptop` runs
-/// `wxkeeper listen`. All requests go through the cluster's `front`.
+/// `wxkeeper listen`. Pushes go through the cluster's `publicFront`, and all other requests through its `front`.
 package final class CallbackLoad: Sendable {
     package enum Subscriber: CaseIterable, Sendable {
         case bot, crm, worker, laptop
@@ -89,7 +89,7 @@ package final class CallbackLoad: Sendable {
             state.pushCount += 1
             return state.pushCount
         }
-        let front = cluster.front
+        let front = cluster.publicFront
         let pusher = SimulatedPusher(url: "\(front.url)/callback/\(Self.app)", keys: keys, caFile: front.caFile)
         let message = SimulatedPusher.text("message \(number)")
         record(try await pusher.push(message, options), for: message)
