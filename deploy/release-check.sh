@@ -11,8 +11,8 @@
 #   sdks             8 *        Includes the alert rules, which must fire in a real Prometheus.
 #   costs            3 *        Bounds on the time and memory that hostile input and floods take. Run it on its own.
 #   worlds           3 *        10,000 simulated worlds of each kind.
-#   drills           6          Every drill, behind HAProxy.
-#   drills-nginx     6          Every drill, behind nginx and over TLS.
+#   drills           6          Every drill, behind HAProxy. A slow takeover fails it, so run it on its own.
+#   drills-nginx     6          The same behind nginx and over TLS.
 #   storm            6          Five minutes of random faults, with a new seed each time.
 #   storm-sentinel   6
 #   storm-cluster    6          The same on Redis Cluster.
@@ -73,9 +73,8 @@ run_worlds() {
     return "$status"
 }
 
-# Takeover times depend on the machine, so check them in the report of `make bench`.
 run_drills() {
-    timeout --foreground --signal=KILL 1h "$lab" drill all --no-takeover-limit "$@"
+    timeout --foreground --signal=KILL 1h "$lab" drill all "$@"
 }
 
 run_storm() {
