@@ -5,7 +5,7 @@
 #
 #   computing    The core, the simulated worlds and the repository's own rules.
 #   modules      Everything that is in no other group: tests with sockets, a Redis or a single node.
-#   cluster      Clusters of real processes, and the drills.
+#   cluster      Clusters of real processes: the acceptance suite, some of the drills, and more.
 #   callbacks    Clusters that deliver callbacks, and the demo.
 #   storm        One minute of every load under random faults.
 #   sdks         Programs in other languages, a browser and Prometheus against a cluster. Installs them first.
@@ -16,6 +16,7 @@
 #   all          All but costs.
 #
 # The groups run one at a time, because CPU-bound tests would starve those that wait for a server.
+# WXKEEPER_TEST_WIDTH sets how many tests of a group run at once. The default depends on the cores, and is 5 for two.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 
@@ -32,7 +33,11 @@ sdks='^SDKTests\.'
 costs='(Scale|Speed|Cost)Tests/'
 
 logs=.build/test-logs
-export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
+
+# A test may run a whole cluster. With many more of them per core, nodes are so starved that they time out on Redis.
+cores=$(nproc)
+default_width=$((cores < 8 ? 2 * cores + 1 : 16))
+export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=${WXKEEPER_TEST_WIDTH:-$default_width}
 
 run_group() {
     case $1 in

@@ -22,6 +22,7 @@ import WeChatSimulator
 
     @Test func acknowledgedEventsSurviveLeaderRedisAndSubscriberFailures() async throws {
         try await withLoad {
+            $0.leaseTTL = .seconds(3)
             $0.redis = .sentinel
         } do: { cluster, load in
             try await push(
@@ -114,6 +115,7 @@ import WeChatSimulator
     ) async throws {
         var plan = ClusterPlan()
         plan.balancers = [.haproxy]
+        plan.leaseTTL = generousLeaseTTL
         change(&plan)
         try await Cluster.with(plan) { cluster in
             try await CallbackLoad.with(cluster) { try await body(cluster, $0) }

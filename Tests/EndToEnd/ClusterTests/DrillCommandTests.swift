@@ -32,7 +32,9 @@ import Testing
     }
 
     @Test func watchingBlamesABalancerWithoutHealthChecksOrRetries() async throws {
-        try await withCluster { cluster in
+        try await withCluster {
+            $0.leaseTTL = .seconds(3)
+        } do: { cluster in
             let front = try await startNaiveBalancer(for: cluster)
             let drill = try await cluster.sandbox.start(
                 "wxkeeper",

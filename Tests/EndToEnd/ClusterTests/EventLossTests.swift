@@ -145,7 +145,8 @@ import WeChatSimulator
     }
 
     @Test func theQueueDrainsWithoutALeader() async throws {
-        try await CallbackFixture.with(nodes: 2, behavior: Self.isDown) { fixture in
+        let plan = { (plan: inout ClusterPlan) in plan.leaseTTL = .seconds(3) }
+        try await CallbackFixture.with(nodes: 2, behavior: Self.isDown, plan: plan) { fixture in
             let messages = try await fixture.pushMany(10)
             try await fixture.cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~*:events:*", "~*probe")
             try await fixture.cluster.waitUntilLeaderless()

@@ -64,6 +64,7 @@ private final class HangingSubscriber: Sendable {
 
     @Test func reportsOpenFewConnectionsToAFrozenLeaderAndReachItsSuccessor() async throws {
         try await withCluster {
+            $0.leaseTTL = .seconds(3)
             $0.startsNodes = false
         } do: { cluster in
             try await cluster.startNodes(withFileLimit: 1024)

@@ -45,6 +45,7 @@ import WeChatSimulator
 
     @Test func aNodeWithoutRedisGetsANewClassicTokenFromAPeerThatHasRestarted() async throws {
         try await withCluster {
+            $0.leaseTTL = .seconds(3)
             $0.nodes = 2
             $0.hasRelays = true
             $0.apps = [LabApp(classic, .classic)]

@@ -26,6 +26,7 @@ import WeChatSimulator
     /// The frozen leader's request arrives after its successor's, so the stored token is no longer the newest.
     @Test func theTokenIsReplacedAfterAFrozenLeaderResumesAndSendsItsRequest() async throws {
         try await withCluster {
+            $0.leaseTTL = .seconds(3)
             $0.apps = [LabApp(classic, .classic)]
             $0.overlap = .seconds(20)
             $0.nodes = 2
@@ -62,6 +63,7 @@ import WeChatSimulator
     /// `withCluster` fails the test if the successor's call overlaps the slow one.
     @Test func aNewLeaderHonorsThePreviousLeadersLongerCallTimeout() async throws {
         try await withCluster {
+            $0.leaseTTL = .seconds(3)
             $0.apps = [LabApp(classic, .classic)]
             $0.overlap = .seconds(20)
             $0.nodes = 2

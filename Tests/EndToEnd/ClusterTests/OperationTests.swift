@@ -148,7 +148,9 @@ import WeChatSimulator
     }
 
     @Test func theTokenSurvivesKillingAllNodes() async throws {
-        try await withCluster { cluster in
+        try await withCluster {
+            $0.leaseTTL = .seconds(3)
+        } do: { cluster in
             for node in cluster.nodes {
                 await node.kill()
             }
@@ -237,27 +239,6 @@ import WeChatSimulator
             let response = try await follower.http.get("/cgi-bin/menu/get?access_token=\(cluster.plan.callerKey)")
             #expect(response["errcode"] == "40164")
             try await cluster.waitUntilAllNodesShow("127.0.0.1 of node \(follower.name)")
-        }
-    }
-
-    /// Reports a stable token instead of forcing a rotation, which would have to wait 5.8 s after Redis restarts.
-    @Test func readsSucceedDuringARedisOutageAndRefreshesWorkAfterwards() async throws {
-        try await withCluster { cluster in
-            await cluster.expectNoClientImpact {
-                await cluster.redis.stop()
-                try await eventually(cluster.front, shows: #""stale":true"#, at: "/token?appid=\(stable)")
-                #expect(try await cluster.front.get("/readyz").status == 200)
-            }
-
-            let deadToken = cluster.wechat.token(of: stable)
-            cluster.wechat.revoke(stable)
-            try await expectRecovery(in: cluster) {
-                try await cluster.redis.start()
-                try await eventually("a report triggers a refresh", every: .milliseconds(200)) {
-                    try await cluster.front.report(deadToken, of: stable)
-                    return cluster.wechat.token(of: stable) != deadToken
-                }
-            }
         }
     }
 

@@ -12,6 +12,7 @@ import WeChatSimulator
 
     @Test func stableAndWeComTokensAreRefreshedDuringAndAfterARedisOutage() async throws {
         try await withCluster {
+            $0.leaseTTL = .seconds(3)
             $0.apps = [LabApp(stable, settings: "tickets: [jsapi]"), LabApp(office, .wecom), LabApp(classic, .classic)]
         } do: { cluster in
             let follower = try await cluster.follower()

@@ -8,6 +8,7 @@ import WeChatSimulator
     /// `withCluster` checks that no calls have overlapped.
     @Test func aClusterMasterCutOffWithTheLeaderCausesNoOverlappingRotation() async throws {
         try await withCluster {
+            $0.leaseTTL = .seconds(3)
             $0.redis = .cluster
             $0.nodes = 2
             $0.apps = [LabApp(classic, .classic)]

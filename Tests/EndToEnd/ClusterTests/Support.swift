@@ -3,8 +3,6 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-// Suites run in parallel but are serialized internally, which limits the number of concurrent clusters.
-
 /// The id of the app that every cluster has by default.
 let stable = "wxstable"
 let classic = "wxclassic"
@@ -16,7 +14,12 @@ let office = "office"
 /// This is generous enough for a busy machine. `wxkeeper-lab drill` checks the actual five-second guarantee.
 let maxDeadTime = Duration.seconds(30)
 
-/// Runs `body` against a cluster that logs at trace level.
+/// A lease that outlasts the stalls of a busy machine, and gives Redis commands their longest timeout.
+///
+/// Tests that wait for a lease to expire set a shorter one.
+let generousLeaseTTL = Duration.seconds(12)
+
+/// Runs `body` against a cluster that has a generous lease and logs at trace level.
 ///
 /// Fails the test if any rotating calls overlap or a secret appears in the logs.
 func withCluster(
@@ -24,7 +27,9 @@ func withCluster(
     sourceLocation: SourceLocation = #_sourceLocation,
     do body: (Cluster) async throws -> Void
 ) async throws {
-    var plan = ClusterPlan(change)
+    var plan = ClusterPlan()
+    plan.leaseTTL = generousLeaseTTL
+    change(&plan)
     plan.arguments = ["--log-level", "trace"]
 
     try await Cluster.with(plan) { cluster in
@@ -126,7 +131,7 @@ extension Cluster {
         sourceLocation: SourceLocation = #_sourceLocation,
         _ body: () async throws -> Void
     ) async {
-        let recording = await Recorder.record(self, readsPerSecond: 10) { _ in try await body() }
+        let recording = await Recorder.record(self, readsPerSecond: 10, samplesRoles: false) { _ in try await body() }
         let violations = recording.violations(expectedRotations: rotations, maxDeadTime: maxDeadTime)
         #expect(violations == [], sourceLocation: sourceLocation)
     }

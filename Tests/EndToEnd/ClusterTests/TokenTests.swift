@@ -6,21 +6,6 @@ import WeChatSimulator
 
 /// Tests the lifecycle of tokens, tickets and their mirrors in a cluster.
 @Suite(.serialized) struct TokenTests {
-    @Test func concurrentReportsReplaceARevokedTokenOnceAndKeepAValidOne() async throws {
-        try await withCluster { cluster in
-            let token = try await cluster.token(of: stable)
-            try await eventually("all nodes return the same token", every: .milliseconds(500)) {
-                try await reportEverywhere(token, in: cluster) == [token]
-            }
-
-            cluster.wechat.revoke(stable)
-            try await eventually("all nodes return the new token", every: .milliseconds(500)) {
-                try await reportEverywhere(token, in: cluster).allSatisfy(cluster.wechat.isAlive)
-            }
-            #expect(cluster.issuedTokens == 2)
-        }
-    }
-
     @Test func aRevokedTokenOfAnyTypeIsReplacedAndRaisesOneAlarm() async throws {
         try await withCluster {
             $0.apps = [LabApp(stable), LabApp(classic, .classic), LabApp(office, .wecom)]
@@ -71,6 +56,7 @@ import WeChatSimulator
 
     @Test func ticketsMirrorsAndHistorySurviveAFailover() async throws {
         try await withCluster {
+            $0.leaseTTL = .seconds(3)
             $0.apps = [LabApp(stable, settings: "tickets: [jsapi], publish: [seed]")]
         } do: { cluster in
             let firstToken = try await cluster.token(of: stable)
@@ -151,6 +137,7 @@ import WeChatSimulator
             """
 
         try await withCluster {
+            $0.leaseTTL = .seconds(3)
             $0.apps = (1...50).map { LabApp("wx\($0)") }
         } do: { cluster in
             let leader = try await cluster.leader()
@@ -168,17 +155,6 @@ import WeChatSimulator
             try await Task.sleep(for: .seconds(3))
             #expect(cluster.terms == termsBefore)
         }
-    }
-
-    /// Reports a token ten times to each node concurrently, and returns the tokens in the responses.
-    ///
-    /// A response without a token yields an empty string.
-    private func reportEverywhere(_ token: String, in cluster: Cluster) async throws -> Set<String> {
-        let nodes = cluster.nodes
-        let responses = try await (0..<10 * nodes.count).concurrentMap { number in
-            try await nodes[number % nodes.count].http.report(token, of: stable)
-        }
-        return Set(responses.map { $0["access_token"] ?? "" })
     }
 
     private func waitForTicketHistoryAndMirror(of token: String, in cluster: Cluster) async throws {

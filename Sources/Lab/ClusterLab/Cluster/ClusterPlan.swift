@@ -22,6 +22,8 @@ package struct ClusterPlan: Sendable {
     package var apps = [LabApp("wxstable")]
     /// Extra entries for `clients:`, such as `{ id: shop, key: { value: … }, apps: all, can: [read] }`.
     package var clients: [String] = []
+    /// The value of `cluster.lease.ttl`.
+    package var leaseTTL = Duration.seconds(3)
     /// The value of `wechat.watch`.
     package var watch = Duration.seconds(60)
 
@@ -140,7 +142,7 @@ extension ClusterPlan {
               name: lab
               redis: \(addresses.redisURL)
               secret: { value: "\(clusterSecret)" }
-              lease: { ttl: 3s }
+              lease: { ttl: \(leaseTTL.text) }
               \(redisTLS)
             """
         return """
