@@ -11,8 +11,9 @@
 #   sdks             8 *        Includes the alert rules, which must fire in a real Prometheus.
 #   costs            3 *        Bounds on the time and memory that hostile input and floods take. Run it on its own.
 #   worlds           3 *        10,000 simulated worlds of each kind.
-#   drills           6          Every drill, behind HAProxy. A slow takeover fails it, so run it on its own.
-#   drills-nginx     6          The same behind nginx and over TLS.
+#   drills          17          Every drill, behind HAProxy. A slow takeover fails it, so run it on its own.
+#   drills-nginx     6          The same behind nginx and over TLS, without the drills that need health checks.
+#   drills-tcp      10          The drills with degraded nodes, behind a TCP balancer that only checks /readyz.
 #   storm            6          Five minutes of random faults, with a new seed each time.
 #   storm-sentinel   6
 #   storm-cluster    6          The same on Redis Cluster.
@@ -28,7 +29,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
 all_steps=(
-    build modules cluster callbacks sdks costs worlds drills drills-nginx storm storm-sentinel storm-cluster
+    build modules cluster callbacks sdks costs worlds drills drills-nginx drills-tcp storm storm-sentinel storm-cluster
     package tsan asan leaks fuzz
 )
 logs=.build/release-check
@@ -47,6 +48,7 @@ run_step() {
     worlds) run_worlds ;;
     drills) run_drills --report "$logs/$1.html" ;;
     drills-nginx) run_drills --report "$logs/$1.html" --balancer nginx --tls ;;
+    drills-tcp) run_drills --report "$logs/$1.html" --balancer tcp ;;
     storm) run_storm ;;
     storm-sentinel) run_storm --sentinel ;;
     storm-cluster) run_storm --redis-cluster ;;

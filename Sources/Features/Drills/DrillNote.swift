@@ -23,7 +23,7 @@ extension Duration {
     package var millisecondsText: String { "\(milliseconds) ms" }
 
     /// The duration as text, such as `1.2 s`.
-    var secondsText: String {
+    package var secondsText: String {
         let tenths = milliseconds / 100
         return "\(tenths / 10).\(tenths % 10) s"
     }

@@ -7,7 +7,7 @@ package struct DrillTable: Sendable {
     /// The figures, which `docs/reference/drill.md` explains.
     package enum Column: Sendable {
         case runs, reads, rate, failed, slowestRead, deadToken
-        case calls, noResponse, twice
+        case calls, noResponse, failingFor, twice
         case overlaps, needless, takeovers, newLeader, limit
     }
 
@@ -58,6 +58,7 @@ extension DrillTable.Column {
         case .deadToken: Localized(en: "dead token", zh: "失效 token")
         case .calls: Localized(en: "calls", zh: "调用")
         case .noResponse: Localized(en: "no response", zh: "无响应")
+        case .failingFor: Localized(en: "failing for", zh: "失败持续")
         case .twice: Localized(en: "twice", zh: "重复")
         case .overlaps: Localized(en: "overlaps", zh: "刷新重叠")
         case .needless: Localized(en: "needless", zh: "多余刷新")

@@ -10,12 +10,12 @@ struct DrillCommand: AsyncParsableCommand {
         commandName: "drill",
         abstract: "Run failure drills on temporary clusters under load.",
         discussion: """
-            Each run takes about 15 seconds, except for the 'storm' drill. Exits with status 1 if a guarantee is \
+            Each run takes 15 to 90 seconds, except for the 'storm' drill. Exits with status 1 if a guarantee is \
             violated. See docs/reference/drill.md.
             """
     )
 
-    @Argument(help: "The drills to run, or 'all'.")
+    @Argument(help: "The drills to run, or 'all' for those that suit the load balancer.")
     var names = ["all"]
 
     @Flag(help: "List the drills.")
@@ -30,7 +30,7 @@ struct DrillCommand: AsyncParsableCommand {
     @Option(help: "Reads per second. (default: 200, or 10 for the 'storm' drill)")
     var rate: Int?
 
-    @Option(help: "The load balancer.")
+    @Option(help: "The load balancer. 'tcp' only checks /readyz, and retries nothing.")
     var balancer = Balancer.haproxy
 
     @Flag(help: "Use TLS.")
@@ -72,6 +72,9 @@ struct DrillCommand: AsyncParsableCommand {
         if isStorm, names.count > 1 || report != nil || followerProgram != nil {
             throw ValidationError("the 'storm' drill cannot be combined with other drills, --report or --with")
         }
+        if isStorm, !Balancer.withRetries.contains(balancer) {
+            throw ValidationError("the 'storm' drill kills nodes, so it needs a balancer that retries reads")
+        }
         if !isStorm, storm.isAnySet {
             throw ValidationError(
                 "--seed, --duration, --sentinel, --redis-cluster and --logs apply only to the 'storm' drill"
@@ -96,12 +99,15 @@ struct DrillCommand: AsyncParsableCommand {
     private var isStorm: Bool { names.contains(StormDrill.name) }
 
     private var selectedDrills: [Drill] {
-        let drills = Drill.all.filter { names.contains("all") || names.contains($0.name) }
+        let drills = Drill.all.filter { drill in
+            let isImplied = names.contains("all") && drill.balancers.contains(balancer)
+            return isImplied || names.contains(drill.name)
+        }
         return noTakeoverLimit ? drills.map(\.withoutTakeoverLimit) : drills
     }
 
     private var requiredPrograms: [String] {
-        var programs = [balancer.rawValue]
+        var programs = [balancer.program]
         if tls {
             programs.append("openssl")
         }

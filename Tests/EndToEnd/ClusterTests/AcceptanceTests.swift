@@ -55,7 +55,7 @@ import WeChatSimulator
             $0.watch = .zero
         } do: { cluster in
             let leader = try await cluster.leader()
-            let followers = cluster.nodes.filter { $0 !== leader }
+            let followers = try await cluster.followers()
 
             for app in apps.map(\.id) {
                 let revoked = try await cluster.token(of: app)

@@ -41,6 +41,18 @@ import Testing
         }
     }
 
+    @Test func everyImpairmentOccursInTheFirstTwelveRounds() {
+        var schedule = StormSchedule(seed: 1, redis: .single)
+        var missing: [Impairment] = [
+            .redis(.dropped), .redis(.refused), .wechat(.dropped), .wechat(.refused), .address, .disk,
+        ]
+        let steps = (1...12).flatMap { _ in schedule.nextRound() }
+        for case .impair(_, let impairment) in steps.map(\.action) {
+            missing.removeAll { $0 == impairment }
+        }
+        #expect(missing == [])
+    }
+
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
     func everyRedisFaultOccursInTheFirstNineRounds(seed: UInt64) {
         let actions = rounds(seed: seed, count: 9).joined().map(\.action)

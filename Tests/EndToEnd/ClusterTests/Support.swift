@@ -96,8 +96,7 @@ extension Cluster {
     }
 
     func follower() async throws -> LabNode {
-        let leader = try await leader()
-        return leader === nodes[0] ? nodes[1] : nodes[0]
+        try await followers()[0]
     }
 
     /// Starts all nodes, without waiting for them to be ready.

@@ -1,6 +1,16 @@
 /// A load balancer that runs the configuration from `deploy/`, adapted to a cluster's addresses and paths.
 package enum Balancer: String, CaseIterable, Sendable {
     case haproxy, nginx
+    /// A layer 4 balancer that only checks `/readyz`. It has no file in `deploy/`.
+    case tcp
+
+    /// The balancers that stop using a running node when it is not ready.
+    static let withHealthChecks: Set<Balancer> = [.haproxy, .tcp]
+    /// The balancers that retry a read if its node dies.
+    package static let withRetries: Set<Balancer> = [.haproxy, .nginx]
+
+    /// The name of the executable.
+    package var program: String { self == .nginx ? "nginx" : "haproxy" }
 
     func start(at front: LabClient, for cluster: Cluster) async throws {
         let sandbox = cluster.sandbox
@@ -9,16 +19,16 @@ package enum Balancer: String, CaseIterable, Sendable {
         // Both stay in the foreground and log to standard error.
         let arguments: [String]
         switch self {
-        case .haproxy:
+        case .haproxy, .tcp:
             arguments = ["-db", "-f", file]
         case .nginx:
             let directives = "daemon off; master_process off; error_log stderr; pid \(sandbox.path)/nginx.pid;"
             arguments = ["-c", file, "-g", directives]
         }
 
-        let process = try await sandbox.start(rawValue, arguments)
+        let process = try await sandbox.start(program, arguments)
         try await process.waitUntil("\(rawValue) is listening") {
-            // The balancer rejects this path itself, so it responds even if no node is running.
+            // The shipped files reject this path, so there is a response even if no node is running.
             let response = try? await front.get("/internal/")
             return response != nil
         }
@@ -28,6 +38,7 @@ package enum Balancer: String, CaseIterable, Sendable {
         var text =
             switch self {
             case .haproxy: Self.haproxyConfiguration(port: port, for: cluster)
+            case .tcp: Self.tcpConfiguration(port: port, for: cluster)
             case .nginx: Self.nginxConfiguration(port: port, for: cluster)
             }
 
@@ -95,5 +106,31 @@ package enum Balancer: String, CaseIterable, Sendable {
         return text.replacing(/\n +server \S+:2131.*/) { match in
             cluster.nodes.map { String(match.output).replacing(":2131", with: ":\($0.http.port)") }.joined()
         }
+    }
+
+    /// Makes HAProxy act like a Kubernetes Service or a cloud's layer 4 balancer.
+    ///
+    /// It checks `/readyz` at the longest interval that the guarantees allow. It never retries, and it leaves the
+    /// connections to an unready node open.
+    private static func tcpConfiguration(port: Int, for cluster: Cluster) -> String {
+        let tls = cluster.plan.hasTLS ? "check-ssl verify none" : ""
+        let servers = cluster.nodes.map { "    server \($0.name) 127.0.0.1:\($0.http.port) check \(tls)" }
+        return """
+            global
+                maxconn 1600
+            listen wxkeeper
+                bind 127.0.0.1:\(port)
+                mode tcp
+                balance roundrobin
+                retries 0
+                timeout connect 2s
+                timeout check 2s
+                timeout client 10m
+                timeout server 10m
+                option httpchk GET /readyz
+                default-server inter 2s fall 2 rise 1
+            \(servers.joined(separator: "\n"))
+
+            """
     }
 }

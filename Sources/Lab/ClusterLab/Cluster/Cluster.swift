@@ -81,6 +81,12 @@ package struct Cluster: Sendable {
         return candidate
     }
 
+    /// Waits for a leader, and returns the other nodes.
+    package func followers() async throws -> [LabNode] {
+        let leader = try await leader()
+        return nodes.filter { $0 !== leader }
+    }
+
     package func waitUntilLeaderless() async throws {
         for node in nodes {
             try await eventually("the lease expires", every: .milliseconds(100)) { await !node.isLeader }
@@ -148,7 +154,10 @@ package struct Cluster: Sendable {
             try await token(of: app.id)
         }
         for node in nodes {
-            try await eventually("node \(node.name) is ready") { await node.http.isOK("/readyz") }
+            // A node whose address WeChat has rejected checks it again only once a minute.
+            try await eventually("node \(node.name) is ready", within: .seconds(90), every: .milliseconds(100)) {
+                await node.http.isOK("/readyz")
+            }
         }
     }
 
@@ -209,7 +218,8 @@ package struct Cluster: Sendable {
         if plan.hasRelays {
             relays[.peers] = try await TCPRelay(to: http.port, in: sandbox)
             relays[.redis] = try await TCPRelay(to: redisPort, in: sandbox)
-            relays[.wechat] = try await TCPRelay(to: wechat.port, in: sandbox)
+            // WeChat sees a different address for each node, so that an allow-list can leave one out.
+            relays[.wechat] = try await TCPRelay(to: wechat.port, from: "127.0.0.\(index + 1)", in: sandbox)
         }
 
         let httpBase = plan.hasTLS ? "https://127.0.0.1" : "http://127.0.0.1"

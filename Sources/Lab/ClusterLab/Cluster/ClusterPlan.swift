@@ -134,7 +134,7 @@ extension ClusterPlan {
             wechatCA = "ca: \(certificate.path)"
         }
         // A stopping node must keep serving until the balancers' health checks notice.
-        let drain = balancers.isEmpty ? "0s" : "3s"
+        let drainSeconds = balancers.map { $0 == .tcp ? 6 : 3 }.max() ?? 0
         let publicListener = balancers.contains(.haproxy) ? "public: 127.0.0.1:\(addresses.publicPort)" : ""
 
         let cluster = """
@@ -152,7 +152,7 @@ extension ClusterPlan {
               listen: 127.0.0.1:\(addresses.port)
               advertise: \(addresses.advertisedURL)
               state: state-\(name)
-              drain: \(drain)
+              drain: \(drainSeconds)s
               trusted-proxies: [127.0.0.1]
               subscriber-networks: [127.0.0.0/8, 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]
               \(publicListener)

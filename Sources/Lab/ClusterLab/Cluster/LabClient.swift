@@ -5,13 +5,15 @@ package import CurlClient
 ///
 /// Requests throw if no response arrives in time, but never because of the status code.
 package struct LabClient: Sendable {
-    private static let curl = CurlClient(usesKeepAlive: true)
+    private static let sharedCurl = CurlClient(usesKeepAlive: true)
 
     package var port: Int
     /// The client key that every request carries.
     package var key: String
     /// The CA file to trust, or nil for plain HTTP.
     package var caFile: String?
+    /// Holds the keep-alive connections.
+    var curl = sharedCurl
 
     /// The base URL, without a trailing slash.
     package var url: String {
@@ -43,7 +45,7 @@ package struct LabClient: Sendable {
 
     /// Returns a client for the same server that uses a different key.
     package func using(key: String) -> LabClient {
-        LabClient(port: port, key: key, caFile: caFile)
+        LabClient(port: port, key: key, caFile: caFile, curl: curl)
     }
 
     /// Whether a GET returns 200 within two seconds.
@@ -105,7 +107,7 @@ package struct LabClient: Sendable {
         )
         // On a busy machine, the TLS handshake can take most of the timeout.
         request.connectTimeout = timeout
-        return try await Self.curl.send(request, timeout: timeout)
+        return try await curl.send(request, timeout: timeout)
     }
 }
 

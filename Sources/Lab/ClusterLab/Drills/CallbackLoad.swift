@@ -84,7 +84,8 @@ package final class CallbackLoad: Sendable {
     }
 
     /// Pushes a new message, and waits until it completes or times out.
-    func pushOne(_ options: SimulatedPusher.Options) async throws {
+    @discardableResult
+    func pushOne(_ options: SimulatedPusher.Options) async throws -> SimulatedPusher.Outcome {
         let number = state.withLock { state in
             state.pushCount += 1
             return state.pushCount
@@ -92,7 +93,9 @@ package final class CallbackLoad: Sendable {
         let front = cluster.publicFront
         let pusher = SimulatedPusher(url: "\(front.url)/callback/\(Self.app)", keys: keys, caFile: front.caFile)
         let message = SimulatedPusher.text("message \(number)")
-        record(try await pusher.push(message, options), for: message)
+        let outcome = try await pusher.push(message, options)
+        record(outcome, for: message)
+        return outcome
     }
 
     /// Takes subscribers down (all of them by default).

@@ -4,10 +4,11 @@ import WeChatSimulator
 
 extension Drill {
     /// All drills, in the same order as in docs/reference/drill.md.
-    package static let all: [Drill] = [
-        stopLeader, stepDown, killLeader, loseLeader, killLeaderInCall, pauseLeader, cutLeader, cutLeaderFromWeChat,
-        redisDown, redisOutage, redisEmpty, redisRestore, redisFailover, wechatDown, stampede, rollingRestart,
-        callbacks,
+    package static let all = outages + impairments
+
+    private static let outages: [Drill] = [
+        stopLeader, stepDown, killLeader, loseLeader, killLeaderInCall, pauseLeader, cutLeader, redisDown, redisOutage,
+        redisEmpty, redisRestore, redisFailover, wechatDown, stampede, rollingRestart, callbacks,
     ]
 
     // MARK: Leader failures
@@ -109,20 +110,6 @@ extension Drill {
             leader.relays[.peers]?.cut()
         }
         try await Task.sleep(for: .seconds(3))
-    }
-
-    private static let cutLeaderFromWeChat = Drill(
-        name: "cut-leader-from-wechat",
-        summary: Localized(en: "Only the leader is cut off from WeChat.", zh: "只有 leader 连不上微信。"),
-        hasRelays: true
-    ) { cluster, recorder in
-        try await recorder.failLeader(Localized(en: "cut off from WeChat", zh: "到微信的网络被切断")) { leader in
-            leader.relays[.wechat]?.cut()
-            try await eventually("the leader detects the outage from token reports", every: .milliseconds(200)) {
-                try await leader.http.report(cluster.wechat.token(of: targetApp), of: targetApp)
-                return await !leader.isLeader
-            }
-        }
     }
 
     // MARK: Redis failures

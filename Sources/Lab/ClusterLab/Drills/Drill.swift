@@ -32,9 +32,15 @@ package struct Drill: Sendable {
     package let summary: Localized
     /// The guaranteed maximum time until there is a new leader.
     var maxTakeover: Duration?
+    /// How long readers may keep getting an invalid token.
+    var maxDeadTime = Duration.seconds(5)
     /// The number of rotations the fault is expected to cause.
     var rotations = 0
+    /// The balancers behind which the drill is meant to pass.
+    package var balancers = Balancer.withRetries
     var hasRelays = false
+    /// How long a replaced token stays valid.
+    var overlap = Duration.seconds(300)
     var redis = RedisTopology.single
     let fault: @Sendable (Cluster, Recorder) async throws -> Void
 
@@ -54,15 +60,15 @@ package struct Drill: Sendable {
     package func run(_ options: Options) async throws -> Recording {
         try await Cluster.with(plan(for: options)) { cluster in
             if let program = options.followerProgram {
-                let leader = try await cluster.leader()
-                for follower in cluster.nodes where follower !== leader {
+                for follower in try await cluster.followers() {
                     try await cluster.restart(follower, as: program)
                 }
             }
             return await Recorder.record(
                 cluster,
                 readsPerSecond: options.readsPerSecond,
-                calls: Recorder.Calls(app: Self.controlApp, perSecond: options.callsPerSecond)
+                calls: Recorder.Calls(app: Self.controlApp, perSecond: options.callsPerSecond),
+                checks: [.login(to: Self.controlApp, in: cluster)]
             ) { recorder in
                 try await fault(cluster, recorder)
                 try await cluster.recover()
@@ -79,6 +85,7 @@ package struct Drill: Sendable {
         plan.apps = [LabApp(Self.targetApp, .classic), LabApp(Self.controlApp, .classic), LabApp(Self.stableApp)]
         plan.latency = .milliseconds(50)
         plan.hasRelays = hasRelays
+        plan.overlap = overlap
         plan.redis = redis
         plan.hasTLS = options.hasTLS
         plan.balancers = [options.balancer]

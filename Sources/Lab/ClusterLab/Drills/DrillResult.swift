@@ -18,7 +18,9 @@ package struct DrillResult: Sendable {
 
     /// The guarantees that were violated.
     var violations: [Localized] {
-        var violations = runs.flatMap { $0.violations(expectedRotations: drill.expectedRotations) }
+        var violations = runs.flatMap { run in
+            run.violations(expectedRotations: drill.expectedRotations, maxDeadTime: drill.maxDeadTime)
+        }
         if let maxTakeover = drill.maxTakeover {
             for takeover in takeovers where takeover > maxTakeover {
                 let time = takeover.millisecondsText
@@ -35,6 +37,7 @@ package struct DrillResult: Sendable {
     var overlaps: Int { sum(of: \.overlaps) }
     var needlessRotations: Int { sum { max(0, $0.rotations - drill.expectedRotations) } }
     var deadTime: Duration { runs.map(\.deadTime).max() ?? .zero }
+    var failingTime: Duration? { runs.compactMap(\.failingTime).max() }
     var takeovers: [Duration] { runs.compactMap(\.takeover) }
     var calls: Int { sum(of: \.gatewayCalls.count) }
     var repeatedCalls: Int { sum(of: \.repeatedCalls) }
@@ -67,8 +70,8 @@ package struct DrillResult: Sendable {
 extension DrillResult {
     private static let table = DrillTable(
         [
-            .runs, .reads, .rate, .failed, .deadToken, .calls, .noResponse, .twice, .overlaps, .needless, .newLeader,
-            .limit,
+            .runs, .reads, .rate, .failed, .deadToken, .calls, .noResponse, .failingFor, .twice, .overlaps, .needless,
+            .newLeader, .limit,
         ],
         in: .english
     )
@@ -90,6 +93,7 @@ extension DrillResult {
             .overlaps: String(overlaps),
             .needless: String(needlessRotations),
         ]
+        figures[.failingFor] = failingTime?.millisecondsText
         figures[.newLeader] = takeovers.max()?.millisecondsText
         figures[.limit] = drill.maxTakeover?.millisecondsText
         return Self.table.row(drill.name, figures: figures, violations: violations)
@@ -113,6 +117,7 @@ extension DrillResult {
         let overlaps: Int
         let needlessRotations: Int
         let deadTokenSeconds: Double
+        let failingSeconds: Double?
         let takeoverSeconds: Double?
         let promisedTakeoverSeconds: Double?
         let violations: [String]
@@ -134,6 +139,7 @@ extension DrillResult {
             overlaps: overlaps,
             needlessRotations: needlessRotations,
             deadTokenSeconds: deadTime.inSeconds,
+            failingSeconds: failingTime?.inSeconds,
             takeoverSeconds: takeovers.max()?.inSeconds,
             promisedTakeoverSeconds: drill.maxTakeover?.inSeconds,
             violations: englishViolations

@@ -80,6 +80,11 @@ struct DrillTimeline {
             callLane(Localized(en: "WeChat errors", zh: "微信返回错误"), .warning) { $0.outcome == .rejectedByWeChat },
             callLane(Localized(en: "no response", zh: "调用无响应"), .warning) { $0.outcome == .noResponse },
             callLane(Localized(en: "executed twice", zh: "重复执行"), .critical, where: \.wasRepeated),
+            Lane(
+                title: Localized(en: "other failures", zh: "其他请求失败"),
+                style: .warning,
+                periods: run.failedChecks.map { Period(start: $0.start, end: $0.end) }
+            ),
         ]
     }
 

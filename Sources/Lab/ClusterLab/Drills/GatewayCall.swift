@@ -27,6 +27,8 @@ struct GatewayCall {
         }
     }
 
+    static let path = "/cgi-bin/message/custom/send"
+
     /// The message text, which is unique within the run.
     let text: String
     let start: Duration

@@ -30,11 +30,17 @@ package final class Recorder: Sendable {
     private static let margin = Duration.milliseconds(500)
     /// Without a limit, the TLS handshakes of new connections would overwhelm a busy machine.
     private static let maxConcurrentRequests = 64
+    /// Callers with their own keep-alive connections.
+    ///
+    /// Behind a TCP balancer, a single caller could stay on one node and never meet the fault.
+    private static let callers = (1...5).map { _ in CurlClient(usesKeepAlive: true) }
 
     private let cluster: Cluster
     /// The start of the load, on the simulator's clock.
     private let origin: Instant
     private let recording = Mutex(Recording())
+    /// The index in `recording.faults` of each target's current fault.
+    private let activeFaults = Mutex<[String: Int]>([:])
     private let pacer = Pacer()
 
     /// Reads each app's token in turn while `body` runs, and for half a second before and after.
@@ -46,6 +52,7 @@ package final class Recorder: Sendable {
         _ cluster: Cluster,
         readsPerSecond: Int,
         calls: Calls? = nil,
+        checks: [Check] = [],
         otherLoads: [Load] = [],
         samplesRoles: Bool = true,
         during body: (Recorder) async throws -> Void
@@ -55,6 +62,9 @@ package final class Recorder: Sendable {
             group.addTask { await recorder.keepReading(perSecond: readsPerSecond) }
             if let calls {
                 group.addTask { await recorder.keepCalling(calls) }
+            }
+            for check in checks {
+                group.addTask { await recorder.keepRunning(check, pacedBy: recorder.pacer) }
             }
             for load in otherLoads {
                 group.addTask {
@@ -117,6 +127,44 @@ package final class Recorder: Sendable {
         try await applied
     }
 
+    /// Impairs nodes while `body` runs, and marks both moments on the timeline.
+    func impair(_ nodes: [LabNode], with impairment: Impairment, during body: () async throws -> Void) async throws {
+        let names = nodes.map(\.name).joined(separator: ", ")
+        note(Localized(en: "node \(names): \(impairment.summary)", zh: "节点 \(names)：\(impairment.summary)"))
+        for node in nodes {
+            try cluster.impair(node, with: impairment)
+        }
+        try await body()
+        for node in nodes {
+            try cluster.repair(impairment, of: node)
+        }
+        note(Localized(en: "node \(names): repaired", zh: "节点 \(names)：故障已排除"))
+    }
+
+    /// Starts a ``FaultPeriod``, unless `target` already has one.
+    func beginFault(of target: String, excusing excuse: FaultPeriod.Excuse) {
+        guard activeFaults.withLock({ $0[target] }) == nil else { return }
+        let index = recording.withLock { recording in
+            recording.faults.append(FaultPeriod(from: now, excusing: excuse))
+            return recording.faults.count - 1
+        }
+        activeFaults.withLock { $0[target] = index }
+    }
+
+    func endFault(of target: String) {
+        guard let index = activeFaults.withLock({ $0.removeValue(forKey: target) }) else { return }
+        recording.withLock { $0.faults[index].end = now }
+    }
+
+    /// Repeats a check for some time, and waits for its last requests.
+    func run(_ check: Check, for duration: Duration) async {
+        let pacer = Pacer()
+        async let running: Void = keepRunning(check, pacedBy: pacer)
+        try? await Task.sleep(for: duration)
+        pacer.stop()
+        await running
+    }
+
     private var now: Duration { cluster.wechat.now - origin }
 
     private var timeout: Duration { cluster.plan.hasLongTimeouts ? .seconds(30) : TokenRead.timeout }
@@ -131,6 +179,15 @@ package final class Recorder: Sendable {
         let period = Duration.seconds(1) / calls.perSecond
         await pacer.run(every: period, maxConcurrent: Self.maxConcurrentRequests) { number in
             await self.sendMessage(number, of: calls.app)
+        }
+    }
+
+    private func keepRunning(_ check: Check, pacedBy pacer: Pacer) async {
+        await pacer.run(every: .seconds(1) / check.perSecond, maxConcurrent: Self.maxConcurrentRequests) { number in
+            let start = self.now
+            let hasSucceeded = try? await check.send(self.client(inRound: number), self.timeout)
+            guard hasSucceeded != true else { return }
+            self.recording.withLock { $0.failedChecks.append(FailedRequest(check.name, from: start, to: self.now)) }
         }
     }
 
@@ -174,7 +231,7 @@ package final class Recorder: Sendable {
         let start = now
         let outcome: GatewayCall.Outcome
         do {
-            let target = "/cgi-bin/message/custom/send?from_appid=\(app)"
+            let target = "\(GatewayCall.path)?from_appid=\(app)"
             outcome = try await GatewayCall.Outcome(client.send("POST", target, json: message, timeout: timeout))
         } catch let error as CurlError where !error.wasSent {
             outcome = .notSent
@@ -187,13 +244,16 @@ package final class Recorder: Sendable {
     }
 
     private func client(inRound round: Int) -> LabClient {
-        cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
+        var client = cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
+        client.curl = Self.callers[round % Self.callers.count]
+        return client
     }
 
     /// Completes the recording with what WeChat observed.
     private func finish() -> Recording {
         var result = recording.withLock { $0 }
-        for call in cluster.wechat.calls where call.start >= origin && call.endpoint != .message {
+        for call in cluster.wechat.calls
+        where call.start >= origin && ![.message, .session, .unknown].contains(call.endpoint) {
             let end = call.end ?? cluster.wechat.now
             let didIssueToken = call.result == .issued
             result.tokenCalls.append(

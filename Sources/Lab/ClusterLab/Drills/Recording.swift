@@ -1,3 +1,4 @@
+import Basics
 import Drills
 package import Localization
 
@@ -27,6 +28,9 @@ package struct Recording: Sendable {
     var rolesByNode: [String: [RoleSample]] = [:]
     var gatewayCalls: [GatewayCall] = []
     var tokenCalls: [TokenCall] = []
+    var failedChecks: [FailedRequest] = []
+    /// If this is empty, the whole run counts as one fault from which the cluster must recover in time.
+    var faults: [FaultPeriod] = []
     var notes: [DrillNote] = []
     /// The longest wait for a new leader, if the fault required one.
     var takeover: Duration?
@@ -40,6 +44,25 @@ package struct Recording: Sendable {
 
     /// The number of gateway calls that WeChat executed more than once.
     var repeatedCalls: Int { gatewayCalls.count(where: \.wasRepeated) }
+
+    /// The calls and checks that failed, in the order in which they began.
+    private var failedRequests: [FailedRequest] {
+        let failedCalls = gatewayCalls.filter { $0.outcome != .succeeded }
+        let requests = failedChecks + failedCalls.map { FailedRequest(GatewayCall.path, from: $0.start, to: $0.end) }
+        return requests.sorted { $0.start < $1.start }
+    }
+
+    var unexcusedFailures: [FailedRequest] {
+        let wholeRun = FaultPeriod(from: .zero, excusing: .untilRecovery)
+        return failedRequests.unexcused(by: faults.isEmpty ? [wholeRun] : faults)
+    }
+
+    /// The time from the start of the first failed call or check to the start of the last, or nil if none failed.
+    var failingTime: Duration? {
+        let requests = failedRequests
+        guard let first = requests.first, let last = requests.last else { return nil }
+        return last.start - first.start
+    }
 
     /// The number of tokens that WeChat issued.
     package var rotations: Int { tokenCalls.count(where: \.didIssueToken) }
@@ -68,6 +91,7 @@ package struct Recording: Sendable {
         }
         violations += readViolations(maxDeadTime: maxDeadTime)
         violations += callViolations
+        violations += recoveryViolations
 
         if overlaps > 0 {
             violations.append(Localized(en: "overlapping calls: \(overlaps)", zh: "刷新请求重叠了 \(overlaps) 次"))
@@ -88,9 +112,21 @@ package struct Recording: Sendable {
         return violations
     }
 
-    /// Gateway call violations.
-    ///
-    /// A missing response is expected during a fault, so it does not count.
+    private var recoveryViolations: [Localized] {
+        unexcusedFailures.grouped(by: \.name).compactMap { failed in
+            guard let first = failed.first, let last = failed.last else { return nil }
+            let from = first.start.secondsText
+            let to = last.start.secondsText
+            return Localized(
+                en: """
+                    \(failed.count) requests to \(first.name) failed between \(from) and \(to), when the cluster \
+                    should have recovered
+                    """,
+                zh: "集群本应已经恢复，\(first.name) 却仍有 \(failed.count) 次请求失败（\(from) 到 \(to)）"
+            )
+        }
+    }
+
     private var callViolations: [Localized] {
         var violations: [Localized] = []
         if !gatewayCalls.isEmpty, !gatewayCalls.contains(where: { $0.outcome == .succeeded }) {

@@ -2,39 +2,51 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// A loopback TCP relay that can simulate a network partition by silently dropping traffic.
+/// A loopback TCP relay that can simulate a network partition.
 ///
 /// It has no backpressure, so do not use it for large bodies.
 package final class TCPRelay: Sendable {
+    package enum Cut: Sendable {
+        /// Connections are accepted and stay open, but their data is silently dropped.
+        case dropped
+        /// Open connections are closed, and new ones are refused.
+        case refused
+    }
+
     package let port: Int
+    private let source: SocketAddress
     private let isCutNow = Atomic(false)
     private let target: Atomic<Int>
+    /// With a single event loop, an old listener is closed before the next one binds.
+    private let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
+    private let listener = Mutex<EventLoopFuture<any Channel>?>(nil)
     private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
 
     /// Forwards a sandbox port to the port `target` until the sandbox is torn down.
-    package init(to target: Int, in sandbox: Sandbox) async throws {
+    package init(to target: Int, from source: String = "127.0.0.1", in sandbox: Sandbox) async throws {
         self.target = Atomic(target)
+        self.source = try SocketAddress(ipAddress: source, port: 0)
         port = try sandbox.port()
-        let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-            .childChannelInitializer { incoming in self.connect(incoming) }
-            .bind(host: "127.0.0.1", port: port)
-            .get()
-
-        sandbox.onTearDown {
-            listener.close(promise: nil)
-            self.closeConnections()
-        }
+        _ = try await listen().get()
+        sandbox.onTearDown { self.cut(.refused) }
     }
+
+    /// The loopback address that the target sees.
+    var sourceAddress: String? { source.ipAddress }
 
     /// Forwards new connections to another port, without affecting open ones.
     package func redirect(to port: Int) {
         target.store(port, ordering: .sequentiallyConsistent)
     }
 
-    /// Drops everything until ``heal()``.
-    package func cut() {
+    /// Stops forwarding until ``heal()``.
+    package func cut(_ cut: Cut = .dropped) {
         isCutNow.store(true, ordering: .sequentiallyConsistent)
+        guard cut == .refused else { return }
+        listener.withLock { $0.take() }?.whenSuccess { channel in
+            channel.close(promise: nil)
+            self.closeConnections()
+        }
     }
 
     /// Resumes forwarding, and closes existing connections because they may have lost data.
@@ -42,12 +54,26 @@ package final class TCPRelay: Sendable {
         guard isCut else { return }
         isCutNow.store(false, ordering: .sequentiallyConsistent)
         closeConnections()
+        _ = listen()
     }
 
     private var isCut: Bool { isCutNow.load(ordering: .sequentiallyConsistent) }
 
+    private func listen() -> EventLoopFuture<any Channel> {
+        listener.withLock { listener in
+            if let listener { return listener }
+            let channel = ServerBootstrap(group: eventLoop)
+                .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+                .childChannelInitializer { incoming in self.connect(incoming) }
+                .bind(host: "127.0.0.1", port: port)
+            listener = channel
+            return channel
+        }
+    }
+
     private func connect(_ incoming: any Channel) -> EventLoopFuture<Void> {
         ClientBootstrap(group: incoming.eventLoop)
+            .bind(to: source)
             .channelInitializer { outgoing in outgoing.pipeline.addHandler(Forwarder(relay: self, to: incoming)) }
             .connect(host: "127.0.0.1", port: target.load(ordering: .sequentiallyConsistent))
             .flatMap { outgoing in incoming.pipeline.addHandler(Forwarder(relay: self, to: outgoing)) }

@@ -6,7 +6,7 @@ import WeChatSimulator
 package struct StormDrill: Sendable {
     package static let name = "storm"
     package static let summary =
-        "Concurrent reads, calls, pushes and changes under random faults. Not included in 'all'."
+        "Concurrent reads, calls, logins, pushes and changes under random faults. Not included in 'all'."
     /// Lower than in the other drills, so that several storms can share two cores even in a debug build.
     package static let defaultReadsPerSecond = 10
 
@@ -53,10 +53,11 @@ package struct StormDrill: Sendable {
             cluster,
             readsPerSecond: options.readsPerSecond,
             calls: Recorder.Calls(app: StormSchedule.classicApps[0], perSecond: options.callsPerSecond),
+            checks: [.login(to: StormSchedule.stableApp, in: cluster)],
             otherLoads: [pushLoad(to: callbacks)] + operatorLoads(changes),
             samplesRoles: false
         ) { recorder in
-            var schedule = StormSchedule(seed: seed, redis: redis)
+            var schedule = StormSchedule(seed: seed, redis: redis, balancer: options.balancer)
             let end = ContinuousClock.now + duration
             while .now < end || schedule.hasRequiredRounds {
                 try await faults.apply(schedule.nextRound(), recorder)
@@ -84,6 +85,7 @@ package struct StormDrill: Sendable {
         plan.lifetime = .seconds(240)
         plan.overlap = .seconds(60)
         plan.latency = .milliseconds(50)
+        plan.hasRelays = true
         plan.redis = redis
         plan.hasTLS = options.hasTLS
         plan.balancers = [options.balancer]
@@ -96,7 +98,7 @@ package struct StormDrill: Sendable {
     /// Every fourth push is sent twice concurrently.
     private func pushLoad(to callbacks: CallbackLoad) -> Recorder.Load {
         Recorder.Load(period: .milliseconds(500), maxConcurrent: 64) { number in
-            try? await callbacks.pushOne(SimulatedPusher.Options { $0.overlaps = number.isMultiple(of: 4) })
+            _ = try? await callbacks.pushOne(SimulatedPusher.Options { $0.overlaps = number.isMultiple(of: 4) })
         }
     }
 

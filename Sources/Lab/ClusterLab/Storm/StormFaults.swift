@@ -34,11 +34,25 @@ struct StormFaults {
                     let hasArrived = await startRotation(of: app, in: &requests)
                     note = "forced refresh of \(app): \(hasArrived ? "call in flight" : "no call yet")"
                 case .node(let rank, let action):
-                    try await apply(action, to: nodesByRank[rank])
+                    try await apply(action, to: nodesByRank[rank], recorder)
                     note = "node \(nodesByRank[rank].name): \(action.rawValue)"
+                case .impair(let rank, let impairment):
+                    recorder.beginFault(of: nodesByRank[rank].name, excusing: .untilRecovery)
+                    try cluster.impair(nodesByRank[rank], with: impairment)
+                    note = "node \(nodesByRank[rank].name): \(impairment.summary.text(in: .english))"
+                case .repair(let rank, let impairment):
+                    try cluster.repair(impairment, of: nodesByRank[rank])
+                    recorder.endFault(of: nodesByRank[rank].name)
+                    note = "node \(nodesByRank[rank].name): repaired"
                 case .redis(let action):
+                    if action != .takeSnapshot {
+                        recorder.beginFault(of: "Redis", excusing: .nothing)
+                    }
                     wasRedisFilled = wasRedisFilled || action == .fill
                     note = "Redis: \(try await redis.apply(action))"
+                    if step == round.last(where: \.isForRedis) {
+                        recorder.endFault(of: "Redis")
+                    }
                 case .stopSubscriber(let subscriber):
                     await callbacks.stopSubscribers([subscriber])
                     stoppedSubscribers.insert(subscriber)
@@ -108,23 +122,35 @@ struct StormFaults {
         return arrival != nil
     }
 
-    private func apply(_ action: StormSchedule.NodeAction, to node: LabNode) async throws {
+    private func apply(_ action: StormSchedule.NodeAction, to node: LabNode, _ recorder: Recorder) async throws {
         switch action {
         case .kill:
+            recorder.beginFault(of: node.name, excusing: .inFlight)
             await node.kill()
         case .killAndRelease:
-            await node.kill()
+            try await apply(.kill, to: node, recorder)
             // This fails while Redis is down, as it would under systemd.
             try? await node.release()
         case .terminate:
+            recorder.beginFault(of: node.name, excusing: .nothing)
             node.send(.terminate)
         case .freeze:
+            recorder.beginFault(of: node.name, excusing: .untilRecovery)
             node.send(.suspend)
         case .wake:
             node.send(.resume)
+            recorder.endFault(of: node.name)
         case .start:
             try await node.process?.ended()
             try await node.start()
+            recorder.endFault(of: node.name)
         }
+    }
+}
+
+extension StormSchedule.Step {
+    fileprivate var isForRedis: Bool {
+        guard case .redis = action else { return false }
+        return true
     }
 }

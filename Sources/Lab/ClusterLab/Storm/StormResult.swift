@@ -73,6 +73,7 @@ package struct StormResult: Sendable {
                 rotations  \(recording.rotations), \(recording.overlaps) overlapped
                 calls      \(callsSucceeded) of \(recording.gatewayCalls.count) succeeded, \
             \(recording.repeatedCalls) sent twice
+                logins     \(recording.failedChecks.count) failed
                 pushes     \(pushes) acknowledged, \(replies) with a reply
                 events     \(lostEventCount) lost, \(repeatedEvents) repeated, \
             across \(CallbackLoad.Subscriber.allCases.count) subscribers
@@ -136,11 +137,14 @@ package struct StormResult: Sendable {
         return violations + work.filter { $0.value == 0 }.keys.sorted()
     }
 
-    /// The steps as they were applied, interleaved with the first failed reads and dead tokens.
+    /// The steps as they were applied, interleaved with the first failed requests and dead tokens.
     private var timeline: [String] {
         var notes = recording.notes
         for read in recording.reads.filter(\.hasFailed).prefix(Self.maxExamples) {
             notes.append(DrillNote(time: read.end, text: Localized(verbatim: "! a read for \(read.app) failed")))
+        }
+        for request in recording.unexcusedFailures.prefix(Self.maxExamples) {
+            notes.append(DrillNote(time: request.start, text: Localized(verbatim: "! \(request.name) failed")))
         }
         var deadTokens: Set<Int?> = []
         for read in recording.reads where read.isDead && deadTokens.insert(read.tokenHash).inserted {

@@ -3,8 +3,8 @@ import KeeperCore
 /// Generates a deterministic, endless series of fault rounds from a seed.
 ///
 /// A round has one Redis fault and one or two node faults, which overlap randomly and are all repaired before the round
-/// ends. Subscribers can stay down for several rounds. docs/reference/drill.md explains which faults are never
-/// combined, and why.
+/// ends. In every other round, one of the node faults is an ``Impairment`` that outlasts the rest. Subscribers can stay
+/// down for several rounds. docs/reference/drill.md explains which faults are never combined, and why.
 package struct StormSchedule: Sendable {
     package struct Step: Equatable, Sendable {
         /// The time since the start of the round, not counting how long the earlier steps take.
@@ -17,6 +17,8 @@ package struct StormSchedule: Sendable {
         case rotate(app: String)
         /// Rank 0 is the leader at the start of the round, and ranks 1 and 2 are its followers.
         case node(rank: Int, NodeAction)
+        case impair(rank: Int, Impairment)
+        case repair(rank: Int, Impairment)
         case redis(RedisAction)
         case stopSubscriber(CallbackLoad.Subscriber)
         case startSubscriber(CallbackLoad.Subscriber)
@@ -72,18 +74,24 @@ package struct StormSchedule: Sendable {
     /// The balancer must detect one failure before the next, or a read could exhaust its retries on failed nodes.
     package static let minNodeFaultSpacing = Duration.seconds(4)
 
+    /// How long an impairment outlasts the other faults, so that failures after the promised time would show.
+    private static let impairmentTail = FaultPeriod.settlingTime + FaultPeriod.recoveryTime + .seconds(5)
+
     private var random: SplitMix64
     private let redis: RedisTopology
+    private let hasImpairments: Bool
     private var roundCount = 0
     /// The faults of the first rounds, whatever the seed.
     private var requiredFaults: [RedisFault]
     /// Redis faults are drawn without replacement, so each occurs before any is repeated.
     private var deck: [RedisFault] = []
+    private var impairmentDeck: [Impairment] = []
     private var stoppedSubscribers: Set<CallbackLoad.Subscriber> = []
 
-    package init(seed: UInt64, redis: RedisTopology) {
+    package init(seed: UInt64, redis: RedisTopology, balancer: Balancer = .haproxy) {
         self.random = SplitMix64(seed: seed)
         self.redis = redis
+        self.hasImpairments = Balancer.withHealthChecks.contains(balancer)
         self.requiredFaults = redis == .cluster ? [.killMaster, .reshard, .killMaster] : []
     }
 
@@ -103,21 +111,36 @@ package struct StormSchedule: Sendable {
         // One of the faults starts immediately, while WeChat is still processing that call.
         let delay = seconds(0, 6)
         let isRedisFirst = chance(0.5)
-        steps += nodeSteps(from: isRedisFirst ? delay : .zero)
+        let nodeStart = isRedisFirst ? delay : .zero
+        let first = pick([0, 0, 1, 2])
+        steps += outage(ofNode: first, from: nodeStart)
         steps += redisSteps(from: isRedisFirst ? .zero : delay)
+
+        // The third node is always left alone, so that the cluster keeps its classic tokens.
+        let second = pick([0, 1, 2].filter { $0 != first })
+        if hasImpairments, roundCount.isMultiple(of: 2) {
+            steps += impairment(ofNode: second, outlasting: steps)
+        } else if chance(0.5) {
+            steps += outage(ofNode: second, from: nodeStart + Self.minNodeFaultSpacing)
+        }
         steps += subscriberSteps()
         return steps.sorted { $0.offset < $1.offset }
     }
 
-    /// Always leaves one node running, because a node that starts without Redis has no classic tokens to serve.
-    private mutating func nodeSteps(from start: Duration) -> [Step] {
-        let first = pick([0, 0, 1, 2])
-        var steps = outage(ofNode: first, from: start)
-        if chance(0.3) {
-            let second = pick([0, 1, 2].filter { $0 != first })
-            steps += outage(ofNode: second, from: start + Self.minNodeFaultSpacing)
+    private mutating func impairment(ofNode rank: Int, outlasting others: [Step]) -> [Step] {
+        if impairmentDeck.isEmpty {
+            impairmentDeck = [.wechat(.dropped), .wechat(.refused), .address, .disk]
+            // Nodes find a replicated Redis by themselves, so no relay is in between.
+            if redis == .single {
+                impairmentDeck += [.redis(.dropped), .redis(.refused)]
+            }
         }
-        return steps
+        let impairment = impairmentDeck.remove(at: pick(Array(impairmentDeck.indices)))
+        let lastOffset = others.map(\.offset).max() ?? .zero
+        return [
+            Step(offset: lastOffset * random.nextUnit(), action: .impair(rank: rank, impairment)),
+            Step(offset: lastOffset + Self.impairmentTail, action: .repair(rank: rank, impairment)),
+        ]
     }
 
     private mutating func outage(ofNode rank: Int, from start: Duration) -> [Step] {
