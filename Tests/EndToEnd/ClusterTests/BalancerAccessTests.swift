@@ -4,7 +4,7 @@ import Testing
 /// Tests how the configurations in `deploy/haproxy` and `deploy/nginx` handle admin and operator requests.
 ///
 /// A script stands in for the nodes, so the tests can see exactly what the balancer forwards.
-@Suite(.serialized) struct BalancerAccessTests {
+@Suite struct BalancerAccessTests {
     /// A stub node that is live but never ready.
     ///
     /// It echoes each request, or disconnects if the path ends in `drop`.

@@ -4,7 +4,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests the configurations in `deploy/haproxy` and `deploy/nginx`.
-@Suite(.serialized) struct BalancerTests {
+@Suite struct BalancerTests {
     @Test func requestsAreStillForwardedWhenNoNodeHasAToken() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed

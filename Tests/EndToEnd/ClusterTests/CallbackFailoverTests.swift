@@ -3,7 +3,7 @@ import Testing
 import WeChatSimulator
 
 /// In long-run mode, these tests send 10,000 pushes and outages last up to five minutes.
-@Suite(.serialized) struct CallbackFailoverTests {
+@Suite struct CallbackFailoverTests {
     private let count = isLongRun ? 10_000 : 150
     private let perSecond = isLongRun ? 50 : 15
     private let deliveryTimeout = Duration.seconds(isLongRun ? 600 : 90)

@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests configuration drift between nodes.
-@Suite(.serialized) struct DifferenceTests {
+@Suite struct DifferenceTests {
     /// An edit to one node's configuration, and the message that `/status` should show for it.
     private struct Edit {
         let old: String

@@ -7,7 +7,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests that acknowledged events survive Redis failures, and that a backlog never affects tokens.
-@Suite(.serialized) struct EventLossTests {
+@Suite struct EventLossTests {
     enum RedisLoss: CaseIterable {
         case emptyRestart
         case flush
@@ -170,6 +170,7 @@ import WeChatSimulator
     @Test func discardClearsEveryRunningNodeAndListsTheOthersAsPending() async throws {
         try await CallbackFixture.with(nodes: 3) { fixture in
             let front = fixture.cluster.front
+            try await fixture.cluster.waitForHeartbeats()
             try await fixture.pushMany(4, at: [0, 1])
             let survivors = try await fixture.pushMany(1, at: [2], prefix: "survivor")
             try await fixture.cluster.nodes[2].stop()

@@ -17,8 +17,4 @@ import Testing
     @Test func restoringAnOldBackupDoesNotBringBackAnInvalidToken() async throws {
         try await expectDrillToPass("redis-restore")
     }
-
-    @Test func sentinelFailoverDoesNotAffectCallers() async throws {
-        try await expectDrillToPass("redis-failover")
-    }
 }

@@ -28,7 +28,7 @@ private final class HangingSubscriber: Sendable {
     }
 }
 
-@Suite(.serialized) struct IsolationTests {
+@Suite struct IsolationTests {
     // MARK: Descriptors and connections
 
     @Test func aHungSubscriberSharedBy64AppsDoesNotExhaustFileDescriptors() async throws {

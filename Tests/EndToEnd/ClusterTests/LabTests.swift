@@ -4,7 +4,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests `wxkeeper-lab` itself.
-@Suite(.serialized) struct LabTests {
+@Suite struct LabTests {
     @Test func theDrillReportDetectsEveryKindOfViolation() async throws {
         let other = LabApp("wxother")
         var plan = ClusterPlan()

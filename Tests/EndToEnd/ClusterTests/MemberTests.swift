@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct MemberTests {
+@Suite struct MemberTests {
     @Test func aStoppedNodeIsRememberedUntilItIsRemoved() async throws {
         try await withCluster {
             $0.nodes = 2

@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests leader failures while a call that rotates the token is in flight.
-@Suite(.serialized) struct OpenCallTests {
+@Suite struct OpenCallTests {
     @Test func aLeaderThatIsShuttingDownStillStoresTheNewToken() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]

@@ -6,7 +6,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests routine operations on a cluster, and recovery from common errors.
-@Suite(.serialized) struct OperationTests {
+@Suite struct OperationTests {
     private let otherSecret = String(repeating: "ab", count: 16)
 
     @Test func reloadAddsAnAppAndSurvivesABadFile() async throws {

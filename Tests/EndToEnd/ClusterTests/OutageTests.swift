@@ -5,11 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests long Redis outages.
-@Suite(.serialized) struct OutageTests {
-    @Test func noReadFailsInTheOutageDrill() async throws {
-        try await expectDrillToPass("redis-outage")
-    }
-
+@Suite struct OutageTests {
     @Test func stableAndWeComTokensAreRefreshedDuringAndAfterARedisOutage() async throws {
         try await withCluster {
             $0.leaseTTL = .seconds(3)

@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests a misconfigured Redis, and an attacker who can write to it but lacks the cluster secret.
-@Suite(.serialized) struct RedisTests {
+@Suite struct RedisTests {
     @Test func aForgedDoubtFlagCausesAtMostOneRotationPerMinute() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]

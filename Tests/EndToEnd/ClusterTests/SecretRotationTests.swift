@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct SecretRotationTests {
+@Suite struct SecretRotationTests {
     private let new = Crypto.randomBytes(20).hex
 
     @Test func rotatingUnderLoadLosesNothingAndLeavesNothingForTheOldSecret() async throws {

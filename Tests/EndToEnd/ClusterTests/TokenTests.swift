@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests the lifecycle of tokens, tickets and their mirrors in a cluster.
-@Suite(.serialized) struct TokenTests {
+@Suite struct TokenTests {
     @Test func aRevokedTokenOfAnyTypeIsReplacedAndRaisesOneAlarm() async throws {
         try await withCluster {
             $0.apps = [LabApp(stable), LabApp(classic, .classic), LabApp(office, .wecom)]

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct TrafficTests {
+@Suite struct TrafficTests {
     private static let path = "/cgi-bin/message/custom/send"
     private static let greedyKey = "the-key-of-the-greedy-client"
 
