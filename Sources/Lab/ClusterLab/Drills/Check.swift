@@ -45,11 +45,14 @@ package struct Check: Sendable {
         }
     }
 
-    /// Pushes without retrying, on enough connections to reach every node through a TCP balancer.
+    /// Pushes once, on a new connection.
     static func pushes(to load: CallbackLoad) -> Check {
-        Check(name: "/callback", perSecond: 1) { _, _ in
-            let options = SimulatedPusher.Options { $0.attempts = 1 }
-            return try await (1...4).concurrentMap { _ in try await load.pushOne(options) }.allSatisfy(\.isAcknowledged)
+        Check(name: "/callback") { _, _ in
+            let options = SimulatedPusher.Options {
+                $0.attempts = 1
+                $0.usesKeepAlive = false
+            }
+            return try await load.pushOne(options).isAcknowledged
         }
     }
 }

@@ -30,10 +30,11 @@ package final class Recorder: Sendable {
     private static let margin = Duration.milliseconds(500)
     /// Without a limit, the TLS handshakes of new connections would overwhelm a busy machine.
     private static let maxConcurrentRequests = 64
-    /// Callers with their own keep-alive connections.
+    /// The senders of calls and checks, each with its own connections.
     ///
-    /// Behind a TCP balancer, a single caller could stay on one node and never meet the fault.
-    private static let callers = (1...5).map { _ in CurlClient(usesKeepAlive: true) }
+    /// Behind a TCP balancer, keep-alive connections show whether callers leave an unready node. But they also leave it
+    /// after a timeout, so only new connections show whether the balancer still uses that node.
+    private static let callers = (0..<7).map { CurlClient(usesKeepAlive: $0.isMultiple(of: 2)) }
 
     private let cluster: Cluster
     /// The start of the load, on the simulator's clock.
@@ -185,7 +186,7 @@ package final class Recorder: Sendable {
     private func keepRunning(_ check: Check, pacedBy pacer: Pacer) async {
         await pacer.run(every: .seconds(1) / check.perSecond, maxConcurrent: Self.maxConcurrentRequests) { number in
             let start = self.now
-            let hasSucceeded = try? await check.send(self.client(inRound: number), self.timeout)
+            let hasSucceeded = try? await check.send(self.caller(inRound: number), self.timeout)
             guard hasSucceeded != true else { return }
             self.recording.withLock { $0.failedChecks.append(FailedRequest(check.name, from: start, to: self.now)) }
         }
@@ -205,7 +206,9 @@ package final class Recorder: Sendable {
     private func read(_ number: Int) async {
         let apps = cluster.plan.apps
         let app = apps[number % apps.count].id
-        let client = client(inRound: number / apps.count)
+        let round = number / apps.count
+        // A TCP balancer picks a node per connection, so a single reader would miss most nodes.
+        let client = cluster.plan.balancers.first == .tcp ? caller(inRound: round) : client(inRound: round)
 
         let start = now
         var isDead = false
@@ -223,7 +226,7 @@ package final class Recorder: Sendable {
 
     /// Sends a unique message, without retrying.
     private func sendMessage(_ number: Int, of app: String) async {
-        var client = client(inRound: number)
+        var client = caller(inRound: number)
         client.key = cluster.plan.callerKey
         let text = "call \(number)"
         let message = #"{"touser":"OPENID","msgtype":"text","text":{"content":"\#(text)"}}"#
@@ -244,7 +247,11 @@ package final class Recorder: Sendable {
     }
 
     private func client(inRound round: Int) -> LabClient {
-        var client = cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
+        cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
+    }
+
+    private func caller(inRound round: Int) -> LabClient {
+        var client = client(inRound: round)
         client.curl = Self.callers[round % Self.callers.count]
         return client
     }

@@ -21,6 +21,7 @@ package final class SimulatedPusher: Sendable {
         /// Whether the envelope also has the message's fields in plaintext.
         package var isCompatible = false
         package var isWeCom = false
+        package var usesKeepAlive = true
         /// The number of consecutive failures that pauses pushes for a minute (MarkFail).
         ///
         /// WeChat's real threshold is unknown.
@@ -66,6 +67,7 @@ package final class SimulatedPusher: Sendable {
     }
 
     private static let curl = CurlClient(usesKeepAlive: true)
+    private static let curlWithoutKeepAlive = CurlClient(usesKeepAlive: false)
 
     private let url: String
     private let keys: SimulatedKeys
@@ -135,8 +137,9 @@ package final class SimulatedPusher: Sendable {
     ///
     /// If the connection fails, this still waits out the timeout.
     private func send(_ request: CurlRequest, _ options: Options) async -> Outcome {
+        let curl = options.usesKeepAlive ? Self.curl : Self.curlWithoutKeepAlive
         let deadline = ContinuousClock.now + options.timeout
-        guard let response = try? await Self.curl.send(request, before: deadline) else {
+        guard let response = try? await curl.send(request, before: deadline) else {
             try? await Task.sleep(until: deadline)
             return .timedOut
         }
