@@ -84,7 +84,7 @@ package struct KeeperServer: Sendable {
             fallback: { [gateway] in await gateway.respond(to: $0, query: $1.query, from: $1.requester) },
             observer: traffic.recorder,
             resources: resources,
-            isDraining: { node.isDraining },
+            isReady: { node.isReady },
             logger: logger
         )
     }

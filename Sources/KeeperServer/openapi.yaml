@@ -37,8 +37,7 @@ tags:
   - name: administration
     description: |
       Requires the `admin` permission. Any node accepts a change, and responds once it is stored and every live node
-      has applied it. Nodes that have not applied it after two seconds are listed in `pending`, or in `down` if they
-      appear not to be running. A `PUT` is a JSON merge
+      has applied it. Nodes that have not applied it after two seconds are listed in `pending`. A `PUT` is a JSON merge
       patch, so `null` resets a setting. `If-Match` takes a version or `*`. Use `If-None-Match: *` to create only.
 
 paths:
@@ -416,6 +415,8 @@ paths:
       summary: Check whether the node is ready for traffic
       tags: [health]
       security: []
+      parameters:
+        - { name: strict, in: query, schema: { type: string }, description: Also fail on any fault. Needs no value. }
       responses: { "200": { $ref: "#/components/responses/Health" }, "503": { $ref: "#/components/responses/Health" } }
   /health:
     get:
@@ -423,6 +424,8 @@ paths:
       summary: Check readiness (same as /readyz)
       tags: [health]
       security: []
+      parameters:
+        - { name: strict, in: query, schema: { type: string }, description: Also fail on any fault. Needs no value. }
       responses: { "200": { $ref: "#/components/responses/Health" }, "503": { $ref: "#/components/responses/Health" } }
   /leader:
     get:
@@ -665,22 +668,6 @@ paths:
                 properties:
                   node: { type: string, description: The node that sent it. }
                   response: { type: string, examples: ["HTTP 200, errcode 0"] }
-        default: { $ref: "#/components/responses/Failure" }
-  /operate/ping-nodes:
-    post:
-      operationId: pingNodes
-      summary: Check that this node can forward requests to every other running node
-      description: "Changes nothing, and never calls WeChat. 502: a node did not respond."
-      tags: [operation]
-      responses:
-        "200":
-          description: Every node responded.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [node]
-                properties: { node: { type: string, description: The node that sent the pings. } }
         default: { $ref: "#/components/responses/Failure" }
   /operate/refresh:
     post:
@@ -988,16 +975,18 @@ components:
       required: [calls, failed]
       properties: { calls: { type: integer, format: int64 }, failed: { type: integer, format: int64 } }
     Level: { type: string, enum: [healthy, warning, critical] }
+    Faults: { type: array, items: { type: string, enum: [redis, wechat, address, disk] } }
     Readiness:
       type: object
-      required: [ready, reasons, epoch, redis, stale]
+      required: [ready, reasons, faults, epoch, redis, stale]
       properties:
         ready: { type: boolean }
         reasons:
           type: array
           items:
             type: string
-            enum: [draining, stuck, starting, awaiting-changes, awaiting-tokens, no-valid-token, out-of-sync]
+            enum: [draining, stuck, starting, awaiting-changes, awaiting-tokens, no-valid-token, out-of-sync, degraded]
+        faults: { $ref: "#/components/schemas/Faults" }
         leader: { type: string }
         epoch: { type: integer, format: int64 }
         lease_left_ms: { type: integer }
@@ -1063,17 +1052,19 @@ components:
         app_count: { type: integer }
     Peer:
       type: object
-      required: [name, address, state, leader, last_seen_ms, wechat, apps_differ, clients_differ]
+      required: [name, address, state, leader, last_seen_ms, ready, faults, unreachable, apps_differ, clients_differ]
       properties:
         name: { type: string }
         address: { type: string }
         leader: { type: boolean }
-        state: { type: string, enum: [up, stopped, lost] }
+        state: { type: string, enum: [up, stopped, lost, unknown] }
         crashed: { type: boolean, description: Whether a lost node is known to have crashed. }
         crashes: { type: integer, description: Its crashes in the last hour. }
         unqueued_events: { type: integer, description: The events that exist only on an absent node's disk. }
         last_seen_ms: { type: integer }
-        wechat: { type: string, enum: [healthy, unhealthy] }
+        ready: { type: boolean }
+        faults: { $ref: "#/components/schemas/Faults" }
+        unreachable: { type: array, items: { type: string }, description: The running nodes that it cannot reach. }
         apps_differ: { type: boolean }
         clients_differ: { type: boolean }
         version: { type: string }
@@ -1103,7 +1094,6 @@ components:
     Names: { type: [array, "null"], items: { type: string } }
     Source: { type: string, enum: [file, api] }
     Pending: { type: array, items: { type: string }, description: The nodes that have not confirmed the change. }
-    Down: { type: array, items: { type: string }, description: The members that are assumed not to be running. }
     Origin:
       type: object
       required: [source]
@@ -1125,7 +1115,6 @@ components:
               set_at: { type: string, format: date-time }
               blocked: { type: boolean, description: Whether the URL is outside `node.subscriber-networks`. }
         pending: { $ref: "#/components/schemas/Pending" }
-        down: { $ref: "#/components/schemas/Down" }
     Removal:
       type: object
       required: [pending]
@@ -1133,7 +1122,10 @@ components:
         id: { type: string }
         appid: { type: string }
         pending: { $ref: "#/components/schemas/Pending" }
-        down: { $ref: "#/components/schemas/Down" }
+        other_keys:
+          type: array
+          items: { type: string }
+          description: The nodes whose file gives the revoked client another key, which still works there.
     ClientSettings:
       type: object
       description: >-

@@ -77,6 +77,9 @@ extension FuzzTarget {
 
     private static let memberSeed = """
         {"address": "http://a", "appsDigest": 4, "callWindow": [0, 1000000000000000000], "hasProvisional": true,
-         "incarnation": 2, "name": "a", "reachesWeChat": false, "problems": [], "tickedAt": {"nanoseconds": 6}}
+         "incarnation": 2, "name": "a",
+         "acceptedApps": ["wx1"], "failingChecks": ["disk"], "faults": ["wechat", "address"], "hasToken": true,
+         "isDraining": false, "isReady": true, "leader": "b", "passingChecks": ["redis"], "rejectedApps": ["wx2"],
+         "unreachablePeers": ["c"], "wasFetchRejected": false, "problems": [], "tickedAt": {"nanoseconds": 6}}
         """
 }

@@ -4,7 +4,8 @@ import Basics
 ///
 /// The node sends ticks, follows the store's changes, and routes each event to one of its parts. `Lease` decides which
 /// node leads, `CredentialPool` decides which credential goes next, and each `CredentialKeeper` decides what to do for
-/// one token or ticket. To learn why two nodes never overwrite each other's tokens, read `CallGuard`.
+/// one token or ticket. `MemberTracker` knows who is up, and `FaultDetector` whether this node should get traffic.
+/// To learn why two nodes never overwrite each other's tokens, read `CallGuard`.
 ///
 /// There is no I/O and no clock here, so the server and the simulation run the same code. The code that sends the
 /// events and performs the actions is called the *shell*.
@@ -23,6 +24,15 @@ package struct Node: Sendable {
     private var plannedFor: Situation
     private var lastReload = Instant.origin
     private var nextJumpCheck = Instant.origin
+
+    private let isSingleNode: Bool
+    private var tracker = MemberTracker()
+    private var detector = FaultDetector()
+    /// The apps with their own `base-url`, whose failures say nothing about this node.
+    private var appsWithOwnServer: Set<AppID> = []
+    /// See `Member.wasFetchRejected`.
+    private var ineligibleUntil = Instant.origin
+    private var nextFaultHandover = Instant.origin
 
     /// The last `StoreReply.server`, or nil before the store's first reply.
     private var server: UInt64?
@@ -43,15 +53,18 @@ package struct Node: Sendable {
     ///   - me: the node's name, incarnation and address.
     ///   - apps: the apps to manage, without duplicates.
     ///   - schedule: the node's timings and limits.
+    ///   - isSingleNode: whether the store is a file rather than Redis.
     ///   - seed: the seed for call ids, which must be random and different for every start.
     ///   - fingerprint: hashes a token, and must be the same function on every node of the cluster.
     package init(
         me: Member,
         apps: [AppSpec],
         schedule: Schedule,
+        isSingleNode: Bool = false,
         seed: UInt64,
         fingerprint: @escaping @Sendable (Token) -> Fingerprint
     ) {
+        self.isSingleNode = isSingleNode
         state = NodeState(me: me)
         state.me.callWindow = schedule.callWindow
         plannedFor = Situation(maxCallWindow: schedule.callWindow)
@@ -60,14 +73,17 @@ package struct Node: Sendable {
             incarnation: me.incarnation,
             fingerprint: fingerprint,
             random: SplitMix64(seed: seed),
-            situation: plannedFor
+            situation: plannedFor,
+            view: state.view
         )
         configure(apps)
     }
 
     /// A complete snapshot, which the shell then keeps up to date with `state` and `Snapshot.apply`.
     package var snapshot: Snapshot {
-        Snapshot(node: state, credentials: credentials.states(of: credentials.ids, context))
+        var snapshot = Snapshot(node: state, credentials: credentials.states(of: credentials.ids, context))
+        snapshot.isSingleNode = isSingleNode
+        return snapshot
     }
 
     /// When to send `woke` if no other event arrives, or `.never` if the node is only waiting for replies.
@@ -120,6 +136,23 @@ package struct Node: Sendable {
             handleProbeOutcome(id, interpret(outcome))
         case .forwarded(let forward, let response):
             handleResponse(to: forward, response)
+        case .statusRequestEnded(let name, let response):
+            tracker.requestEnded(to: name, response, context)
+        case .weChatChecked(let failure):
+            detector.weChatCheckEnded(with: failure, at: context.now)
+            updateHealth()
+        case .addressChecked(let app, let outcome):
+            detector.address.checkEnded(app, outcome, at: context.now)
+        case .diskChecked(let isWritable):
+            detector.disk.record(isSuccess: isWritable, at: context.now)
+        case .weChatSuspected:
+            detector.suspectWeChat()
+        case .addressSuspected(let app):
+            detector.address.suspect(app)
+        case .rosterChanged(let roster, let storeOffset):
+            tracker.roster = roster
+            tracker.storeOffset = storeOffset
+            updateHealth()
         case .refreshRequested(let waiter, let request, let isForwarded):
             credentials.ask(waiter, request, isForwarded: isForwarded, &context)
         case .configured(let apps, let changed):
@@ -132,7 +165,7 @@ package struct Node: Sendable {
         case .stepDown:
             resign(.requested)
         case .leave:
-            state.isDraining = true
+            state.me.isDraining = true
             resign(.leaving)
         }
     }
@@ -140,11 +173,15 @@ package struct Node: Sendable {
     /// Updates the situation from the time, the lease and the store, and reacts to any change.
     private mutating func updateSituation() {
         let old = plannedFor
+        let leader = storeHealth.isStoreUnavailable ? leaderDuringOutage : lease.holder
         // Restart the wait for the last leader's response when the leader or the store's availability changes.
-        if lease.holder?.incarnation != old.holder || storeHealth.isStoreUnavailable != old.isStoreUnavailable {
+        if leader?.incarnation != old.holder || storeHealth.isStoreUnavailable != old.isStoreUnavailable {
             context.unansweredSince = nil
         }
-        context.lastLeader = lease.holder
+        if storeHealth.isStoreUnavailable, !old.isStoreUnavailable {
+            context.outageStart = context.now
+        }
+        context.lastLeader = leader
         context.leaseEnd = lease.leadsUntil
 
         let new = currentSituation()
@@ -169,13 +206,54 @@ package struct Node: Sendable {
         var situation = context.situation
         situation.term = lease.isLeader(at: now) ? lease.epoch : nil
         situation.termStart = lease.termStart
-        situation.holder = lease.holder?.incarnation
+        situation.holder = context.lastLeader?.incarnation
         situation.canAskLeader = otherLeader != nil && now < context.leaderResponseDeadline
         situation.leaderHasProvisional = otherLeader?.hasProvisional == true
+        situation.canAskPeers = storeHealth.isStoreUnavailable && context.view.peers.contains(where: \.isResponding)
         situation.isStoreReachable = storeHealth.isStoreReachable
         situation.isStoreUnavailable = storeHealth.isStoreUnavailable
         situation.isIsolated = now - lastConfirmation >= context.schedule.isolatedAfter
         return situation
+    }
+
+    /// The node to rely on while this one cannot read the lease.
+    ///
+    /// See `Duty`.
+    private var leaderDuringOutage: Member? {
+        let view = context.view
+        if let named = view.leaderNamedByPeers, named.name != state.me.name { return named }
+
+        guard let holder = lease.holder, let fitness = view[holder.name]?.member.fitness else { return lease.holder }
+        let substitute = view.members.first { $0.state == .up && $0.member.fitness > fitness }
+        return substitute?.member ?? holder
+    }
+
+    // MARK: Members and faults
+
+    /// Updates this node's status and its view, starts the checks that are due, and acts on any fault.
+    ///
+    /// This runs after every tick, so it needs no timer.
+    private mutating func updateHealth() {
+        let now = context.now
+        detector.fillIn(&state.me, at: now)
+        state.me.wasFetchRejected = now < ineligibleUntil
+        state.me.leader = now < lease.leadsUntil ? lease.holder?.name : nil
+
+        let view = tracker.view(of: state.me, isStoreUnavailable: storeHealth.isStoreUnavailable, at: now)
+        context.view = view
+        state.view = view
+        state.me.unreachablePeers = view.peers.filter { $0.requestError != nil }.map(\.name)
+
+        tracker.poll(&context)
+        detector.advance(&context) { [credentials, appsWithOwnServer] app in
+            appsWithOwnServer.contains(app) ? nil : credentials[CredentialID(app)]?.ownCredential
+        }
+        state.defersToPeers = context.schedule.follows(.deferToBetterPeers) && detector.defersToPeers(in: view)
+        state.wantsDiskCheck = detector.disk.isWanted(in: view)
+        state.weChatFailure = detector.weChatFailure
+
+        updateSituation()
+        handOverIfDegraded()
     }
 
     // MARK: Clock jumps
@@ -187,6 +265,7 @@ package struct Node: Sendable {
         let expected = storeTime(at: context.now) ?? reply.time
         context.storeOffset = reply.time - context.now
         context.knowsStoreOffset = true
+        tracker.storeOffset = context.storeOffset
 
         let amount = reply.time - expected
         if amount.isAbove(Schedule.clockTolerance) {
@@ -230,6 +309,7 @@ package struct Node: Sendable {
         reread(credentials.ids(of: changed))
 
         handover.configure(apps)
+        appsWithOwnServer = Set(apps.filter { $0.baseURL != nil }.map(\.id))
         context.checkRound = Schedule.checkSpacing * apps.count
         state.me.appsDigest = Self.digest(of: specs)
     }
@@ -267,7 +347,7 @@ package struct Node: Sendable {
     }
 
     private mutating func handleCallOutcome(_ id: CredentialID, _ outcome: CallOutcome) {
-        recordContact(outcome.contact, for: id)
+        recordContact(outcome.contact, for: id, blocksToken: true)
         // Resign before responding to the callers, so that their requests go to the new leader instead of failing.
         if case .rejected(let rejection) = outcome, rejection.reaction == .stop, !id.isTicket {
             handOverIfSecretsDiffer(for: id.app)
@@ -276,22 +356,44 @@ package struct Node: Sendable {
     }
 
     private mutating func handleProbeOutcome(_ id: CredentialID, _ outcome: ProbeOutcome) {
-        let isIgnorableRejection = outcome.contact == .addressRejected && credentials[id]?.dependsOnProbe != true
-        if !isIgnorableRejection {
-            recordContact(outcome.contact, for: id)
-        }
+        recordContact(outcome.contact, for: id, blocksToken: credentials[id]?.dependsOnProbe == true)
         credentials.update(id, &context) { keeper, context in keeper.handleProbeOutcome(outcome, &context) }
+    }
+
+    /// Triggers a check if a request failed in a way that other nodes' requests might not.
+    ///
+    /// `blocksToken` says whether the token cannot be replaced without that request.
+    private mutating func recordContact(_ contact: Contact, for id: CredentialID, blocksToken: Bool) {
+        guard !appsWithOwnServer.contains(id.app) else { return }
+        switch contact {
+        case .untried, .reached:
+            break
+        case .failed:
+            detector.suspectWeChat()
+        case .addressRejected:
+            detector.address.suspect(id.app)
+            // Allow-lists are per app. Stop moving the lease once every node has tried.
+            if blocksToken, credentials[id]?.isAddressRejectionKnown != true {
+                letAnotherNodeFetch()
+            }
+        }
     }
 
     // MARK: Resigning
 
-    /// Resigns if this node cannot call WeChat and another node might be able to.
-    private mutating func recordContact(_ contact: Contact, for id: CredentialID) {
-        // Allow-lists are per app. Stop moving the lease once every node has tried.
-        if contact == .addressRejected, credentials[id]?.isAddressRejectionKnown == true { return }
+    private mutating func letAnotherNodeFetch() {
+        ineligibleUntil = context.now + Schedule.ineligiblePeriod
+        updateHealth()
+        if context.situation.isLeader, context.view.candidates.contains(where: { $0.fitness == .fit }) {
+            resign(.cannotReachWeChat)
+        }
+    }
 
-        let isIneligible = lease.recordContact(contact, at: context.now)
-        if isIneligible, context.situation.isLeader, context.peers.contains(where: \.reachesWeChat) {
+    private mutating func handOverIfDegraded() {
+        guard context.situation.isLeader, state.me.fitness == .degraded else { return }
+        guard context.now >= nextFaultHandover else { return }
+        if context.view.candidates.contains(where: detector.shouldHandOver) {
+            nextFaultHandover = context.now + Schedule.handoverSpacing
             resign(.cannotReachWeChat)
         }
     }
@@ -309,7 +411,7 @@ package struct Node: Sendable {
     private mutating func handOverIfSecretsDiffer(for app: AppID) {
         guard context.situation.isLeader, !context.situation.isStoreUnavailable else { return }
         let token = credentials[CredentialID(app)]?.current?.fingerprint
-        if handover.shouldResign(over: app, token: token, peers: context.peers) {
+        if handover.shouldResign(over: app, token: token, peers: context.view.candidates) {
             resign(.secretRejected)
         }
     }
@@ -364,7 +466,6 @@ package struct Node: Sendable {
     private mutating func sendTick() {
         let now = context.now
         state.me.hasProvisional = credentials.hasProvisional
-        state.me.reachesWeChat = lease.reachesWeChat(at: now)
         if let time = storeTime(at: now), (time - state.me.tickedAt).isAbove(Schedule.stampPeriod) {
             state.me.tickedAt = time
         }
@@ -374,7 +475,8 @@ package struct Node: Sendable {
         tick.isLeaving = state.isDraining
         tick.cursor = reads.cursor
         tick.reads = reads.nextPage(at: now)
-        lease.bid(with: &tick, peers: context.peers, defers: handover.defers(to: context.peers), at: now)
+        let rivals = context.view.candidates
+        lease.bid(with: &tick, peers: rivals, defers: handover.defers(to: rivals), at: now)
         context.send(.tick(tick))
     }
 
@@ -432,6 +534,14 @@ package struct Node: Sendable {
             tickFailed(tick, error)
         }
 
+        if !isSingleNode {
+            detector.redis.record(isSuccess: storeHealth.isStoreReachable, at: context.now)
+        }
+        updateHealth()
+        if storeHealth.isStoreReachable {
+            handOverIfAnySecretIsRejected()
+        }
+
         tickSentAt = nil
         hasTriedToLeave = tick.isLeaving && !lease.needsRelease
     }
@@ -453,7 +563,7 @@ package struct Node: Sendable {
 
         let wasLeader = context.situation.isLeader
         let hasBegunTerm = lease.observe(reply, sentAt: sentAt, &context)
-        observeMembers(reply)
+        observeMembers(reply, sentAt: sentAt)
         updateSituation()
 
         observeClock(of: reply)
@@ -471,7 +581,6 @@ package struct Node: Sendable {
             state.confirmedAt = sentAt
         }
         bringNextTickForward(isUpToDate: isUpToDate, lastSentAt: sentAt)
-        handOverIfAnySecretIsRejected()
     }
 
     /// Queues the changed records for reading.
@@ -495,9 +604,9 @@ package struct Node: Sendable {
         }
     }
 
-    private mutating func observeMembers(_ reply: StoreReply) {
-        state.update(members: reply.members)
-        context.peers = state.peers
+    private mutating func observeMembers(_ reply: StoreReply, sentAt: Instant) {
+        state.heartbeats = reply.members
+        tracker.observe(heartbeats: reply.members, readAt: sentAt)
         for seen in reply.members {
             context.situation.maxCallWindow = max(context.situation.maxCallWindow, seen.member.callWindow)
         }

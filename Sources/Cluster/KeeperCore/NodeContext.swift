@@ -5,6 +5,7 @@ struct NodeContext {
     let fingerprint: @Sendable (Token) -> Fingerprint
     var random: SplitMix64
     var situation: Situation
+    var view: ClusterView
 
     var now = Instant.origin
     /// How far the store's clock is ahead of ours.
@@ -15,11 +16,13 @@ struct NodeContext {
     var knowsStoreOffset = false
     /// The time it takes to check every app once.
     var checkRound = Duration.zero
-    /// The node that led last, whether or not its lease has expired.
+    /// The node that led last, whether or not its lease has expired, or the one that acts for it.
+    ///
+    /// See `Duty`.
     var lastLeader: Member?
     var leaseEnd = Instant.origin
-    /// See `NodeState.peers`.
-    var peers: [Member] = []
+    /// When this node last lost the store.
+    var outageStart = Instant.origin
     /// When we sent the oldest request that the last leader has not responded to.
     var unansweredSince: Instant?
     /// The number of callers waiting for a response, across all credentials.

@@ -68,13 +68,33 @@ package struct Schedule: Equatable, Sendable {
     static let maxStampAge = stampPeriod * 3
     /// A leader that resigned takes the lease back after this long if no other node has taken it.
     static let stepDownCooldown = Duration.seconds(3)
-    /// A leader resigns after this many calls in a row that did not reach WeChat.
-    static let failuresBeforeResigning = 3
-    /// How long a node that failed to reach WeChat lets other nodes take the lease first.
+    /// The minimum time between two handovers that a node makes because of a fault.
+    static let handoverSpacing = Duration.seconds(60)
+    /// How long a node leaves an expired lease to a peer that is more likely to get a token.
+    static let headStart = Duration.milliseconds(500)
+    /// How long a node lets other nodes take the lease first after WeChat has rejected its address in a fetch.
     static let ineligiblePeriod = Duration.seconds(120)
 
     /// A node that has not ticked for this long counts as missing.
     package static let missingAfter = Duration.seconds(5)
+
+    // MARK: Members and faults
+
+    /// The minimum time between two status requests to a member.
+    static let statusPeriod = Duration.seconds(1)
+    package static let statusTimeout = Duration.seconds(2)
+    /// The minimum time between two checks of the same kind.
+    static let healthCheckPeriod = Duration.seconds(1)
+    /// The timeout for a check of WeChat.
+    ///
+    /// It does not follow `wechat.timeout`, because three checks must fit into the 20 s in which traffic moves.
+    package static let weChatCheckTimeout = Duration.seconds(3)
+    /// How long a peer must pass a check that this node fails, before it counts as better.
+    static let evidencePeriod = Duration.seconds(3)
+    /// How often an app's token is checked while WeChat rejects some node's address for it.
+    static let addressCheckPeriod = Duration.seconds(60)
+    /// The minimum time between two such checks, however many calls are rejected.
+    static let minAddressCheckPause = Duration.seconds(5)
 
     // MARK: The store
 
@@ -107,7 +127,7 @@ package struct Schedule: Equatable, Sendable {
     package static let responseWait = Duration.seconds(3)
     /// Limits the interval between requests to the last leader to this fraction (1/n) of the remaining lifetime.
     static let pollsPerRemainingLifetime = 4
-    /// How often a stand-in asks a peer while it cannot reach WeChat.
+    /// How often a node asks a peer for a credential that it needs and cannot fetch.
     ///
     /// The pause is short because a WeCom token may be about to expire.
     static let lookupPause = Duration.seconds(1)

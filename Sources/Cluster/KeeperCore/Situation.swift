@@ -6,9 +6,10 @@
 /// | after | name | what changes |
 /// |---|---|---|
 /// | one failed tick | not `isStoreReachable` | It plans no writes and announces no calls. |
-/// | 0.5 s | `isStoreUnavailable` | Calls that replace nothing continue without the store. See `Duty`. |
+/// | 0.5 s | `isStoreUnavailable` | Calls that replace nothing continue (see `Duty`), and classic tokens come from peers. |
+/// | 3 s | `NodeFault.redis` | It leaves its traffic to nodes that have the store. |
 /// | 5 s | stale (`NodeState.staleAt`) | Its responses are marked `stale`. |
-/// | 210 s | `isIsolated` | It checks its classic tokens itself, and asks its peers for newer ones. |
+/// | 210 s | `isIsolated` | It checks its classic tokens itself. |
 ///
 /// `CredentialState.isWithheld` and `isOutOfSync` are not further stages. An isolated node sets them per token. The
 /// first means that the token must not be served, and the second that callers should use other nodes.
@@ -26,6 +27,8 @@ struct Situation: Equatable {
     var canAskLeader = false
     /// Whether the leader still serves a provisional credential, in which case a record may be outdated.
     var leaderHasProvisional = false
+    /// Whether the store is unavailable and some peer responds.
+    var canAskPeers = false
 
     // The store.
 

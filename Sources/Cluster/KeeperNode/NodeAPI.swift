@@ -27,10 +27,21 @@ package protocol NodeAPI: Sendable {
     /// returns `noLeader` immediately.
     func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse
 
-    /// Raises an alarm because WeChat rejected this node's IP address in a gateway call.
+    /// Raises an alarm, and checks for a fault, because WeChat rejected this node's IP address in a gateway call.
     ///
     /// Pass nil to clear the alarm.
     func recordAddressRejection(_ failure: FetchFailure?, app: AppID)
+
+    /// Where gateway calls and logins show whether WeChat responds.
+    var callWatch: CallWatch { get }
+
+    /// Sets or clears the `disk` fault after a test write.
+    ///
+    /// Call this once a second after a failed write, and for as long as `NodeState.wantsDiskCheck` is true.
+    func recordDiskCheck(isWritable: Bool)
+
+    /// Whether the node passes `/readyz`, in constant time and up to a second late.
+    var isReady: Bool { get }
 
     /// Whether the process is shutting down.
     var isDraining: Bool { get }
@@ -46,7 +57,7 @@ package protocol NodeAPI: Sendable {
     /// What the node knows about itself and the cluster, without the apps.
     var state: NodeState { get }
 
-    /// This node's current version, configuration digest, and start and reload times.
+    /// This node's current status.
     ///
     /// The entry in the store may be older.
     var me: Member { get }
@@ -65,9 +76,6 @@ package protocol NodeAPI: Sendable {
     ///
     /// - Complexity: O(n) in the number of apps and clients.
     var inventory: Inventory { get }
-
-    /// The same as `inventory.digest`, but in constant time.
-    var inventoryDigest: Fingerprint { get }
 
     /// The node's metrics since it started.
     var measurements: NodeMetrics { get }
@@ -95,11 +103,6 @@ package protocol NodeAPI: Sendable {
     /// - Throws: If no authenticated response arrived. The leader may still have stepped down.
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome
 
-    /// Sends another node a request that has no effect, in the same way as a forwarded report.
-    ///
-    /// - Throws: If no authenticated response arrived within `Schedule.responseWait`.
-    func ping(_ peer: Member) async throws(Message)
-
     /// Posts a test message to the webhook.
     ///
     /// A failure raises an alarm, and a success clears it. Returns nil if no webhook is configured.
@@ -109,24 +112,6 @@ package protocol NodeAPI: Sendable {
     func recordForcedRefresh(of app: AppID, by client: String)
 
     // MARK: Members
-
-    /// Every node that has joined the cluster and has not been removed, sorted by name.
-    ///
-    /// While the store is unavailable, this is what the node last knew.
-    var members: [MemberStatus] { get }
-
-    /// The other nodes that are up, according to either the heartbeats or the roster.
-    ///
-    /// The list of heartbeats freezes during a store outage, and is empty if this node started during it.
-    var runningPeers: [Member] { get }
-
-    /// The members that are not up or have no current heartbeat, sorted by name.
-    ///
-    /// This errs on the side of absence: it includes a node that `members` has not declared lost yet.
-    var absentMembers: [NodeName] { get }
-
-    /// The nodes that were removed and have not started since.
-    var removedMembers: Set<NodeName> { get }
 
     /// Sets how many events exist only on each node's disk.
     ///
@@ -152,4 +137,9 @@ package protocol NodeAPI: Sendable {
 
     /// Waits up to two seconds for this node to apply another node's change, and returns whether it did.
     func catchUp(with header: RegistryEntry.Header) async -> Bool
+}
+
+extension NodeAPI {
+    /// Who is up.
+    package var view: ClusterView { state.view }
 }

@@ -24,6 +24,7 @@ package final class NodeService: Sendable {
     package let keyring: Keyring
     package let directory: CurrentDirectory
     package let outcomes = OutcomeLedger()
+    package let callWatch = CallWatch()
     /// The loop has a thread of its own, so that a busy cooperative pool cannot make the node lose its lease.
     let thread = TaskThread()
 
@@ -36,6 +37,7 @@ package final class NodeService: Sendable {
     private let inbox = LoopInbox()
     private let alarms: NodeAlarms
     private let processDetails: ProcessDetails
+    private let ownStatus: OwnStatus
     private let peers: PeerClient
     private let table: ReadTable
     private let reporter: Reporter
@@ -73,13 +75,10 @@ package final class NodeService: Sendable {
 
         let node = Self.makeNode(configuration)
         let isSingleNode = configuration.cluster == nil
-        var snapshot = node.snapshot
-        snapshot.isSingleNode = isSingleNode
-        snapshot.directoryMayBeIncomplete = initial.directory.mayBeIncomplete
-
         directory = CurrentDirectory(initial.directory)
         alarms = NodeAlarms(directory: directory, clock: clock)
-        table = ReadTable(snapshot, overlap: schedule.overlap, clock: clock)
+        table = ReadTable(node.snapshot, overlap: schedule.overlap, clock: clock)
+        table.describe(initial.directory)
 
         peers = PeerClient(
             keyring: keyring,
@@ -107,13 +106,14 @@ package final class NodeService: Sendable {
         memberMonitor = MemberMonitor(
             store: roster,
             table: table,
-            peers: peers,
+            inbox: inbox,
             reporter: reporter,
             board: alarms.board,
             processDetails: processDetails,
             clock: clock
         )
-        inventories = InventoryMonitor(initial.registry.file, peers: peers, memberMonitor: memberMonitor, table: table)
+        inventories = InventoryMonitor(initial.registry.file, peers: peers, table: table)
+        ownStatus = OwnStatus(table: table, inventories: inventories, alarms: alarms, processDetails: processDetails)
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
@@ -122,7 +122,6 @@ package final class NodeService: Sendable {
             weChat: weChat,
             peers: peers,
             inventories: inventories,
-            memberMonitor: memberMonitor,
             table: table,
             inbox: inbox,
             clock: clock
@@ -132,9 +131,7 @@ package final class NodeService: Sendable {
             weChat: weChat,
             peers: peers,
             directory: directory,
-            inventories: inventories,
-            alarms: alarms,
-            processDetails: processDetails,
+            ownStatus: ownStatus,
             schedule: schedule,
             clock: clock,
             forwardLogger: ThrottledLogger(logger)
@@ -142,6 +139,7 @@ package final class NodeService: Sendable {
         let loop = NodeLoop(
             node: node,
             inbox: inbox,
+            callWatch: callWatch,
             table: table,
             directory: directory,
             performer: performer,
@@ -236,6 +234,7 @@ package final class NodeService: Sendable {
             me: me,
             apps: configuration.apps.compactMap(\.spec),
             schedule: configuration.schedule,
+            isSingleNode: configuration.cluster == nil,
             seed: .random(in: 0 ... .max),
             fingerprint: \.fingerprint
         )
@@ -262,14 +261,13 @@ package final class NodeService: Sendable {
         let apps = update.directory.configuration.apps.compactMap(\.spec)
         let event: Event = affectsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
         await inbox.send(event, with: update.directory)
-        table.setDirectoryMayBeIncomplete(update.directory.mayBeIncomplete)
         inventories.configure(update.file)
     }
 
     /// Whether this node has the latest run-time apps, and the same configuration file as its peers.
     private func knowsAllApps() -> Bool {
         guard registrar.state.storeError == nil else { return false }
-        return table.node.peers.allSatisfy { $0.inventoryDigest == inventories.digest }
+        return table.node.view.peers.allSatisfy { $0.member.inventoryDigest == inventories.digest }
     }
 
     private func watchRegistry() async {
@@ -289,7 +287,6 @@ package final class NodeService: Sendable {
         let monitor = OutcomeMonitor(
             ledger: outcomes,
             peers: peers,
-            memberMonitor: memberMonitor,
             table: table,
             directory: directory,
             board: alarms.board
@@ -311,20 +308,17 @@ extension NodeService: NodeAPI {
     package var diagnosis: Diagnosis { alarms.diagnosis(of: table.snapshot) }
     package var alarmBoard: AlarmBoard { alarms.board }
     package var isDraining: Bool { table.isDraining }
+    package var isReady: Bool { table.isReady }
     package var inventory: Inventory { inventories.inventory }
-    package var inventoryDigest: Fingerprint { inventories.digest }
     package var measurements: NodeMetrics { reporter.measurements.withLock { $0 } }
 
-    package var members: [MemberStatus] { memberMonitor.members }
-    package var runningPeers: [Member] { memberMonitor.runningPeers }
-    package var absentMembers: [NodeName] { memberMonitor.absentMembers }
-    package var removedMembers: Set<NodeName> { memberMonitor.removed }
     package var registryState: Registrar.State { registrar.state }
 
     package var me: Member {
-        var me = table.node.me
-        processDetails.fillIn(&me)
-        me.inventoryDigest = inventories.digest
+        let state = table.node
+        var me = ownStatus.completing(state.me)
+        // Only the loop updates the readiness, so it cannot report that it is stuck.
+        me.isReady = me.isReady && clock.now - state.lastEventAt < Schedule.stuckAfter
         return me
     }
 
@@ -349,6 +343,13 @@ extension NodeService: NodeAPI {
 
     package func recordAddressRejection(_ failure: FetchFailure?, app: AppID) {
         alarms.setAddressRejection(failure?.naming(name), of: app)
+        if failure != nil {
+            callWatch.addressWasRejected(for: app)
+        }
+    }
+
+    package func recordDiskCheck(isWritable: Bool) {
+        inbox.post(.event(.diskChecked(isWritable: isWritable)))
     }
 
     package func history(of app: AppID?, limit: Int) async throws(StoreError) -> History {
@@ -373,10 +374,6 @@ extension NodeService: NodeAPI {
 
     package func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
         try await peers.askToStepDown(leader, for: client)
-    }
-
-    package func ping(_ peer: Member) async throws(Message) {
-        try await peers.ping(peer)
     }
 
     package func recordUnqueuedEvents(_ counts: [NodeName: Int]) {

@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 import Synchronization
 
@@ -5,9 +6,14 @@ import Synchronization
 ///
 /// The loop writes it, and any thread may read it. This is the only part of the node that `GET /token` touches.
 final class ReadTable: Sendable {
+    /// With 10,000 credentials, the readiness is updated four times a second.
+    private static let credentialsPerMillisecond = 40
+
     private let latest: Mutex<Snapshot>
-    /// A copy of `node.isDraining`, so that the server can check it for every response without taking the lock.
+    // Copies from the snapshot, so that the server can check them for every response without taking the lock.
     private let draining = Atomic(false)
+    private let ready = Atomic(false)
+    private let holdsToken = Atomic(false)
     private let overlap: Duration
     private let clock: NodeClock
 
@@ -37,6 +43,8 @@ final class ReadTable: Sendable {
 
     var node: NodeState { latest.withLock { $0.node } }
     var isDraining: Bool { draining.load(ordering: .relaxed) }
+    var isReady: Bool { ready.load(ordering: .relaxed) && !isDraining }
+    var hasToken: Bool { holdsToken.load(ordering: .relaxed) }
 
     /// A copy to use outside the lock.
     ///
@@ -45,8 +53,22 @@ final class ReadTable: Sendable {
 
     // MARK: Writing
 
-    func setDirectoryMayBeIncomplete(_ value: Bool) {
-        latest.withLock { $0.directoryMayBeIncomplete = value }
+    /// Copies the facts about the directory that readiness depends on.
+    func describe(_ directory: Directory) {
+        let receivesCallbacks = directory.configuration.apps.contains { $0.callback != nil }
+        latest.withLock { snapshot in
+            snapshot.directoryMayBeIncomplete = directory.mayBeIncomplete
+            snapshot.receivesCallbacks = receivesCallbacks
+        }
+    }
+
+    /// Updates `isReady` and `hasToken`.
+    /// - Returns: How long to wait before the next update, since each one looks at every app.
+    func updateReadiness(at now: Instant) -> Duration {
+        let snapshot = snapshot
+        ready.store(snapshot.reasonsNotReady(at: now).isEmpty, ordering: .relaxed)
+        holdsToken.store(snapshot.hasToken(at: now), ordering: .relaxed)
+        return .milliseconds(snapshot.credentials.count / Self.credentialsPerMillisecond)
     }
 
     /// Applies the result of one event atomically, so that no reader sees an old token with a new confirmation time.

@@ -93,22 +93,6 @@ struct OperateController: Sendable {
         }
     }
 
-    /// `POST /operate/ping-nodes`: checks that this node could forward a report, whichever node leads.
-    func pingNodes(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let slot = try context.keepConnectionOpen(in: slots)
-        defer { extendLifetime(slot) }
-
-        let name = node.state.me.name
-        for peer in node.runningPeers {
-            do {
-                try await node.ping(peer)
-            } catch {
-                throw APIError(.badGateway, .cannotForward(from: name, cause: error))
-            }
-        }
-        return Response(json: ["node": name])
-    }
-
     /// `POST /operate/remove-node`: removes a member that is not running.
     func removeNode(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let client = try context.requireClient()
@@ -123,7 +107,7 @@ struct OperateController: Sendable {
             return Response(json: Removed(node: name, unqueuedEvents: removed.unqueuedEvents))
         } catch {
             switch error {
-            case .unknown: throw APIError(.notFound, .unknownMember(name, members: node.members.map(\.name)))
+            case .unknown: throw APIError(.notFound, .unknownMember(name, members: node.view.members.map(\.name)))
             case .running: throw APIError(.conflict, .memberRunning(name))
             case .holdsEvents(let count): throw APIError(.conflict, .memberHoldsEvents(name, count: count))
             case .storeFailed(let cause): throw APIError(.serviceUnavailable, .removalUnconfirmed(cause: cause.message))

@@ -56,12 +56,11 @@ package enum TokenRoutes {
             Route(.get, "/cgi-bin/get_jsapi_ticket", for: .sdk, read: dropIn.weComTicket),
 
             Route(.get, "/livez", for: .anyone, use: health.liveness).madePublic(),
-            Route(.get, "/readyz", for: .anyone, use: health.readiness),
-            Route(.get, "/health", for: .anyone, use: health.readiness),
+            Route(.get, "/readyz", for: .anyone, parameters: ["strict"], use: health.readiness),
+            Route(.get, "/health", for: .anyone, parameters: ["strict"], use: health.readiness),
             Route(.get, "/leader", for: .anyone, use: health.leadership),
 
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
-            Route(.post, "/operate/ping-nodes", for: .client(.operate), use: operate.pingNodes),
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
             Route(.post, "/operate/remove-node", for: .client(.operate), use: operate.removeNode),
             Route(.post, "/operate/alarm-test", for: .client(.operate), use: operate.testAlarm),

@@ -179,14 +179,13 @@ package struct AdminController: Sendable {
             var document = document(of: try client(id, in: state), in: state.registry, keyUses: nil)
             document.metadata.key = receipt.commit.change.key?.reveal()
             document.metadata.pending = receipt.pending
-            document.metadata.down = receipt.down
             return Response(entry: document)
         case .putApp(let id, _), .importApp(let id):
             return try response(withApp: id, in: state, receipt: receipt)
         case .revokeClient(let id):
-            return Response(json: Removal(id: id, pending: receipt.pending, down: receipt.down))
+            return Response(json: Removal(id: id, pending: receipt.pending, otherKeys: receipt.withOtherKeys))
         case .removeApp(let id):
-            return Response(json: Removal(appid: id, pending: receipt.pending, down: receipt.down))
+            return Response(json: Removal(appid: id, pending: receipt.pending))
         }
     }
 
@@ -209,7 +208,6 @@ package struct AdminController: Sendable {
         guard let app = state.directory.app(id: id.rawValue) else { throw APIError(.notFound, .appNotFound) }
         var document = EntryDocument(app, in: state.registry)
         document.metadata.pending = receipt?.pending
-        document.metadata.down = receipt?.down
         return Response(entry: document)
     }
 
@@ -238,7 +236,8 @@ private struct Removal: Encodable {
     var id: String?
     var appid: AppID?
     let pending: [NodeName]
-    let down: [NodeName]
+    /// See `ChangeReceipt.withOtherKeys`.
+    var otherKeys: [NodeName]?
 }
 
 extension Response {

@@ -8,7 +8,7 @@ import KeeperRegistry
 struct EntryDocument: Encodable {
     struct Metadata: Encodable {
         enum CodingKeys: String, CodingKey {
-            case source, version, keys, key, pending, down, subscriptions
+            case source, version, keys, key, pending, subscriptions
             case changedBy = "changed_by"
             case changedAt = "changed_at"
             case hasSecret = "has_secret"
@@ -29,9 +29,8 @@ struct EntryDocument: Encodable {
         var subscriptions: [SubscriptionDocument]?
         /// A client's new key, set only in the response to the change that created it.
         var key: String?
-        /// The lists from a `ChangeReceipt`, set only in the response to a change.
+        /// `ChangeReceipt.pending`, set only in the response to a change.
         var pending: [NodeName]?
-        var down: [NodeName]?
 
         init(_ header: RegistryEntry.Header?) {
             source = header == nil ? .file : .api

@@ -146,7 +146,7 @@ package final class EventBroker: Sendable {
             group.addTask {
                 while await Task.pause(for: Self.roundPeriod) {
                     var alarms = self.alarms(isStoreWorking: role().isStoreWorking)
-                    alarms.shared += InboxOverview.strandedEventAlarms(on: host.members)
+                    alarms.shared += InboxOverview.strandedEventAlarms(on: host.view.members)
                     host.alarmBoard.set(alarms, from: "callbacks")
                 }
             }
@@ -423,8 +423,8 @@ package final class EventBroker: Sendable {
     }
 
     private func refreshBacklog(on host: any NodeAPI) async {
-        monitor.setUpNodes(Set(host.members.filter { $0.state == .up }.map(\.name)))
-        await monitor.deleteReports(of: host.removedMembers)
+        monitor.setUpNodes(Set(host.view.members.filter { $0.state == .up }.map(\.name)))
+        await monitor.deleteReports(of: host.view.removed)
         await monitor.refresh()
         let overview = overview
         if overview.redisError == nil {

@@ -36,6 +36,8 @@ struct Scenario {
     let faults: [WorldFault]
     /// Whether any rotation counts as a violation, because no fault in this scenario requires one.
     let isQuiet: Bool
+    /// Whether no token is due for renewal during the run.
+    let hasLongLivedTokens: Bool
 
     init(_ kind: Trial.Kind, without omittedRule: Rule?, random: inout SplitMix64) {
         // Two guarantees (no unnecessary rotations, and safety with mixed settings) hold only if the nodes or Redis
@@ -48,7 +50,9 @@ struct Scenario {
 
         let lifetimes = random.pick(Self.lifetimes)
         lifetime = lifetimes.lifetime
-        isQuiet = retainsState && lifetimes.lifetime == 7200 && random.flipCoin()
+        let isLongLived = lifetimes.lifetime == 7200
+        hasLongLivedTokens = isLongLived
+        isQuiet = retainsState && isLongLived && random.flipCoin()
 
         schedules = (0..<3).map { _ in
             var schedule = Schedule(

@@ -8,6 +8,8 @@ package import KeeperCore
 /// - No rotation is lost without a mark, and nothing provisional is stored.
 /// - No node reverts to an older token, overstates a token's lifetime, or forgets which app a served token belongs to.
 /// - Every caller gets exactly one response, on time.
+///
+/// Worlds with long-lived tokens end with a `PartialFailure`, which checks where the load balancers send requests.
 package struct Trial: Sendable {
     package enum Kind: String, CaseIterable, Sendable {
         /// One fault every three seconds, with 1% reply loss.
@@ -72,6 +74,9 @@ package struct Trial: Sendable {
             world.redis.isOffline = false
         }
         world.settle(within: Self.recoveryLimit)
+        if scenario.hasLongLivedTokens {
+            PartialFailure(in: world, trace: trace).run()
+        }
         return Outcome(violation: world.violation, faults: faults, rotations: world.weChat.rotations)
     }
 
@@ -103,7 +108,7 @@ extension Action {
     /// A line for the trace, or nil for routine actions.
     fileprivate var summary: String? {
         switch self {
-        case .send(.tick), .publishAll: nil
+        case .send(.tick), .requestStatus, .publishAll: nil
         case .publish(let state): "serves \(state.id) \(state.summary)"
         default: "\(self)".replacing("KeeperCore.", with: "")
         }

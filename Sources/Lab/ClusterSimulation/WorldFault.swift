@@ -6,7 +6,7 @@ import KeeperCore
 enum WorldFault: CaseIterable {
     // Something is slow or unreachable, but no data is lost.
     case freeze, freezeInCall, cutOff, loseReplies, stepDown, slowRedis, redisDown, restartRedis, reload
-    case redisUnreachable, peersUnreachable
+    case redisUnreachable, peersUnreachable, partition, oneWayCut, diskFull
     // A process exits.
     case kill, killAndRelease, terminate
     // Redis loses data.
@@ -43,6 +43,9 @@ extension World {
         case .cutOff: node.isolatedUntil = now + between(1, 12)
         case .redisUnreachable: node.redisUnreachableUntil = now + between(1, 20)
         case .peersUnreachable: node.peersUnreachableUntil = now + between(1, 20)
+        case .partition: partition(node, until: now + between(1, 20))
+        case .oneWayCut: node.blockedUntil[pick(nodes).name] = now + between(1, 20)
+        case .diskFull: node.diskFullUntil = now + between(1, 20)
         case .loseReplies: node.dropsRepliesUntil = now + between(1, 8)
         case .stepDown: node.deliver(.stepDown)
         case .reload: removeAndRestore(id, on: node)
@@ -76,6 +79,15 @@ extension World {
         case .weChatUnreachable:
             node.weChatFailure = .timeout
             after(between(1, 12)) { node.weChatFailure = nil }
+        }
+    }
+
+    /// Splits the network, with Redis and `node` on one side and all other nodes on the other.
+    func partition(_ node: SimulatedNode, until end: Double) {
+        for other in nodes where other !== node {
+            other.redisUnreachableUntil = end
+            other.blockedUntil[node.name] = end
+            node.blockedUntil[other.name] = end
         }
     }
 

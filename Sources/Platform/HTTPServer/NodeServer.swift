@@ -18,7 +18,7 @@ package final class NodeServer: Sendable {
 
     /// Creates a server without starting it.
     ///
-    /// `isDraining` returns whether the node is shutting down, and is called for every response.
+    /// `isReady` returns whether the node should keep its callers, and is called for every response.
     ///
     /// - Throws: If NIOSSL rejects the certificate for `node.public`.
     package init(
@@ -26,7 +26,7 @@ package final class NodeServer: Sendable {
         fallback: @escaping RouteTable.Fallback,
         observer: any RequestObserver,
         resources: ServerResources,
-        isDraining: @escaping @Sendable () -> Bool,
+        isReady: @escaping @Sendable () -> Bool,
         logger: Logger
     ) throws {
         self.routes = routes
@@ -41,7 +41,7 @@ package final class NodeServer: Sendable {
             limits: limits,
             standardHeaders: StandardHeaders(node: configuration.node.id),
             isOwnPath: table.contains,
-            isDraining: isDraining,
+            isReady: isReady,
             outcomes: resources.outcomes
         )
         mainPort = ServerPort(

@@ -1,5 +1,6 @@
 import Basics
 import CurlClient
+import Glibc
 package import KeeperConfiguration
 package import KeeperCore
 
@@ -106,15 +107,41 @@ package struct WeChatAPI: Sendable {
         return .rejected(rejection)
     }
 
+    /// Checks that WeChat and WeCom respond, as far as these apps use them, with a request that carries no credential.
+    ///
+    /// - Returns: Nil after any HTTP response. The failure's contact is `untried` if this process lacks the resources.
+    package func checkConnectivity(for apps: [App], before deadline: ContinuousClock.Instant) async -> FetchFailure? {
+        for service in [WeChatRoute.Destination.weChat, .weCom] {
+            guard let app = apps.first(where: { WeChatRoute.Destination(of: $0) == service }) else { continue }
+            do {
+                _ = try await send(for: app, before: deadline, accepts4xx: true) { Self.get("/", [:], at: $0) }
+            } catch {
+                if error.contact == .reached { continue }
+                return Self.canOpenSocket ? error.fetchFailure : FetchFailure(error.fetchFailure.reason)
+            }
+        }
+        return nil
+    }
+
+    /// libcurl reports a lack of file descriptors like any other failure to connect.
+    private static var canOpenSocket: Bool {
+        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+        guard descriptor >= 0 else { return false }
+        close(descriptor)
+        return true
+    }
+
     // MARK: Requests
 
     private func send(
         for app: App,
         before deadline: ContinuousClock.Instant,
+        accepts4xx: Bool = false,
         _ makeRequest: (HTTPURL) -> CurlRequest
     ) async throws(CurlError) -> CurlResponse {
         let destination = WeChatRoute.Destination(of: app)
-        let result = try await route.call(to: destination, before: deadline, make: makeRequest) {
+        let result = try await route.call(to: destination, before: deadline, accepts4xx: accepts4xx, make: makeRequest)
+        {
             request throws(CurlError) in
             let stream = try await client.open(request, before: deadline)
             return (try await stream.readAll(limit: Self.maxResponseBytes), stream)

@@ -60,13 +60,12 @@ package final class WeChatRoute: Sendable {
     /// Sends one request, which `make` builds from a base URL and `send` transmits.
     ///
     /// The request reaches WeChat at most once, because the next domain is tried only if no byte has been sent. If a
-    /// domain does not respond or returns an error page, later calls start with the next one. Set `isRelayed` when
-    /// forwarding a caller's request. A status below 500 may then be the caller's fault, so it does not count against
-    /// the domain.
+    /// domain does not respond or returns an error page, later calls start with the next one. Set `accepts4xx` if the
+    /// request itself may be wrong, as a caller's may. A status below 500 then does not count against the domain.
     package func call(
         to destination: Destination,
         before deadline: ContinuousClock.Instant,
-        isRelayed: Bool = false,
+        accepts4xx: Bool = false,
         make: (HTTPURL) -> CurlRequest,
         send: (CurlRequest) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream)
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
@@ -78,7 +77,7 @@ package final class WeChatRoute: Sendable {
 
             do {
                 let (response, stream) = try await send(request)
-                let isErrorPage = isRelayed ? response.status >= 500 : response.status != 200
+                let isErrorPage = accepts4xx ? response.status >= 500 : response.status != 200
                 if isErrorPage {
                     avoid(server)
                 }

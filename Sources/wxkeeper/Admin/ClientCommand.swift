@@ -126,6 +126,11 @@ struct ClientCommand: ParsableCommand {
     }
 
     struct Revoke: AsyncParsableCommand {
+        private struct Reply: Decodable {
+            let pending: [String]
+            let otherKeys: [String]
+        }
+
         static let configuration = CommandConfiguration(
             abstract: Localized(
                 en: "Permanently revoke a client's access. Also works for clients in the configuration file.",
@@ -139,7 +144,16 @@ struct ClientCommand: ParsableCommand {
 
         func run() async throws {
             let response = try await node.delete(path(of: id), isForced: force)
-            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.revokedClient(id).translated }
+            let reply: Reply = try node.body(of: response)
+            let exceptions = (reply.pending + reply.otherKeys).sorted()
+
+            try node.printChange(response) { (_: Reply) in
+                AdminPhrase.revokedClient(id, exceptOn: exceptions).translated
+            }
+            if !reply.otherKeys.isEmpty {
+                Terminal.warn(AdminPhrase.otherKeys(on: reply.otherKeys).translated)
+            }
+            guard exceptions.isEmpty else { throw ExitCode.failure }
         }
     }
 }

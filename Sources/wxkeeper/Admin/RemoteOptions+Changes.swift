@@ -6,8 +6,6 @@ import KeeperConfiguration
 /// The fields common to all responses to change requests.
 struct ChangeReply: Decodable {
     let pending: [String]
-    /// Nil in a response from an older version.
-    let down: [String]?
 }
 
 extension RemoteOptions {
@@ -54,9 +52,8 @@ extension RemoteOptions {
     func printChange<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
         try print(response, describe: describe)
         guard let reply = try? JSON.decode(ChangeReply.self, from: response.body) else { return }
-        let unconfirmed = reply.pending + (reply.down ?? [])
-        if !unconfirmed.isEmpty {
-            Terminal.warn(AdminPhrase.pending(nodes: unconfirmed).translated)
+        if !reply.pending.isEmpty {
+            Terminal.warn(AdminPhrase.pending(nodes: reply.pending).translated)
         }
     }
 

@@ -24,13 +24,6 @@ enum DrillPhrase {
         zh: "该密钥能访问的应用都没有可读取的 token，请查看 `wxkeeper status`，并核对客户端的 apps"
     )
 
-    static func forwardingWorks(from count: Int, of total: Int) -> Localized {
-        Localized(
-            en: "Forwarding works, checked from \(count) of \(total) nodes.",
-            zh: "节点间转发正常（共 \(total) 个节点，已从 \(count) 个发起检查）。"
-        )
-    }
-
     // MARK: During the drill
 
     static func reading(perSecond rate: Int, appCount: Int) -> Localized {

@@ -14,12 +14,6 @@ struct DrillTarget {
         let request: CurlRequest
     }
 
-    private struct Ping: Decodable {
-        let node: String
-    }
-
-    /// Enough to reach every node through a load balancer that picks them at random.
-    private static let maxPingsPerNode = 5
     private static let maxStatusRetries = 4
 
     /// The response to `statusRequest` before the drill.
@@ -34,11 +28,8 @@ struct DrillTarget {
     /// Unless the drill `willStepDown`, the cluster's problems are only printed as warnings.
     init(_ remote: RemoteOptions, willStepDown: Bool) async throws {
         let overview = try await Self.overview(at: remote)
-        if willStepDown {
-            guard overview.obstacles.isEmpty else {
-                throw CommandError(.failed, DrillPhrase.notStarted(overview.obstacles))
-            }
-            try await Self.checkForwarding(at: remote, nodeCount: overview.nodeCount)
+        if willStepDown, !overview.obstacles.isEmpty {
+            throw CommandError(.failed, DrillPhrase.notStarted(overview.obstacles))
         }
         for summary in overview.problemSummaries {
             Terminal.warn(summary)
@@ -67,18 +58,6 @@ struct DrillTarget {
             status = try await statusPage(at: remote, query: ["sort": "state"]).status
         }
         return status
-    }
-
-    /// Asks each node behind the URL to ping the other nodes.
-    ///
-    /// This comes before the step-down, which could otherwise elect a leader that no report can reach.
-    private static func checkForwarding(at remote: RemoteOptions, nodeCount: Int) async throws {
-        var checkedNodes: Set<String> = []
-        for _ in 0..<nodeCount * maxPingsPerNode where checkedNodes.count < nodeCount {
-            let ping: Ping = try await remote.body(of: remote.post("/operate/ping-nodes"))
-            checkedNodes.insert(ping.node)
-        }
-        Terminal.error(DrillPhrase.forwardingWorks(from: checkedNodes.count, of: nodeCount).translated)
     }
 
     /// Finds a page of the status with apps that the key may read, in an order that does not change during a fault.

@@ -96,8 +96,21 @@ package enum AdminPhrase {
         )
     }
 
-    package static func revokedClient(_ id: String) -> Localized {
+    package static func otherKeys(on nodes: [String]) -> Localized {
         Localized(
+            en: "the file on \(list: nodes) gives this client another key; run this command there too",
+            zh: "\(list: nodes) 的配置文件给这个客户端配了其他密钥，请到对应节点上再执行一次本命令"
+        )
+    }
+
+    package static func revokedClient(_ id: String, exceptOn nodes: [String]) -> Localized {
+        guard nodes.isEmpty else {
+            return Localized(
+                en: "Revoked client \(id), but its keys may still work on \(list: nodes).",
+                zh: "已吊销客户端 \(id)，但它的密钥在 \(list: nodes) 上可能仍然有效。"
+            )
+        }
+        return Localized(
             en: "Revoked client \(id). Its keys and passes no longer work.",
             zh: "已吊销客户端 \(id)，它的密钥和通行证均已失效。"
         )

@@ -1,5 +1,5 @@
 import Console
-import KeeperNode
+import KeeperCore
 import Localization
 
 /// The output of `wxkeeper node`.
@@ -7,15 +7,11 @@ enum NodePhrase {
     static let columns = [
         Localized(en: "NODE", zh: "节点"),
         Localized(en: "STATE", zh: "状态"),
+        Localized(en: "FAULTS", zh: "故障"),
         Localized(en: "ADDRESS", zh: "地址"),
         Localized(en: "VERSION", zh: "版本"),
         Localized(en: "NOTES", zh: "备注"),
     ]
-
-    static let listOutdated = Localized(
-        en: "Redis is unavailable, so the state of the other nodes may have changed",
-        zh: "Redis 不可用，其他节点的状态可能已经变化"
-    )
 
     static func state(of peer: StatusDocument.Peer) -> Localized {
         switch peer.state {
@@ -23,6 +19,7 @@ enum NodePhrase {
         case .stopped: Localized(en: "stopped", zh: "已停止")
         case .lost where peer.crashed: Localized(en: "lost (crashed)", zh: "失联（已崩溃）")
         case .lost: Localized(en: "lost", zh: "失联")
+        case .unknown: Localized(en: "unknown", zh: "未知")
         }
     }
 
@@ -31,6 +28,12 @@ enum NodePhrase {
         if peer.state != .up {
             let silence = Duration.milliseconds(peer.lastSeenMs)
             notes.append(Localized(en: "last seen \(silence) ago", zh: "已离线 \(silence)"))
+        }
+        if peer.state == .up, !peer.ready {
+            notes.append(Localized(en: "not ready", zh: "未就绪"))
+        }
+        if !peer.unreachable.isEmpty {
+            notes.append(Localized(en: "cannot reach \(list: peer.unreachable)", zh: "连不上 \(list: peer.unreachable)"))
         }
         if peer.crashes > 0 {
             notes.append(Localized(en: "crashes in the last hour: \(peer.crashes)", zh: "一小时内崩溃 \(peer.crashes) 次"))

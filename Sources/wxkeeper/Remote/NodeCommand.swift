@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import Console
+import KeeperCore
 import Localization
 
 struct NodeCommand: AsyncParsableCommand {
@@ -13,7 +14,7 @@ struct NodeCommand: AsyncParsableCommand {
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "list",
-            abstract: Localized(en: "List all members as up, stopped or lost.", zh: "列出所有节点及其状态。").translated
+            abstract: Localized(en: "List all members with their state and faults.", zh: "列出所有节点及其状态。").translated
         )
 
         @OptionGroup var node: RemoteOptions
@@ -21,9 +22,6 @@ struct NodeCommand: AsyncParsableCommand {
         func run() async throws {
             let status: StatusDocument = try node.body(of: await node.get("/status", query: ["limit": "1"]))
             let members = (status.nodes + status.nodesMissing).sorted { $0.name < $1.name }
-            if status.cluster != nil, status.isRedisUnavailable {
-                Terminal.warn(NodePhrase.listOutdated.translated)
-            }
             if node.output.json {
                 try Terminal.print(String(utf8: JSON.encode(["nodes": members], snakeCase: true)))
                 return
@@ -33,7 +31,8 @@ struct NodeCommand: AsyncParsableCommand {
             for member in members {
                 let state = NodePhrase.state(of: member).translated
                 let notes = NodePhrase.notes(about: member).map(\.translated).joined(separator: "; ")
-                table.add(member.name, state, member.address, member.version ?? "-", notes)
+                let faults = member.faults.isEmpty ? "-" : member.faults.map(\.rawValue).joined(separator: ",")
+                table.add(member.name, state, faults, member.address, member.version ?? "-", notes)
             }
             try Terminal.print(table.text)
         }

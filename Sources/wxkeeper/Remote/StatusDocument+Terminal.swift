@@ -17,10 +17,8 @@ extension StatusDocument {
         return paragraphs.joined(separator: "\n\n")
     }
 
-    /// If this is true, the list of nodes may be stale.
-    ///
-    /// Another node may have become leader or gone down.
-    var isRedisUnavailable: Bool { stale || redis == .unreachable || redis == .rejecting }
+    /// If this is true, another node may have become leader without our knowing.
+    private var isRedisUnavailable: Bool { stale || redis == .unreachable || redis == .rejecting }
 
     private var nodesText: String {
         var table = TextTable(columns: RemotePhrase.nodeColumns)

@@ -118,9 +118,10 @@ struct OutageTests {
         #expect(cluster.time { cluster.serves(.stable) } < 135)
     }
 
-    @Test func `a node that starts during the outage serves all but classic tokens`() {
+    @Test func `a node that starts without Redis and its peers serves all but classic tokens`() {
         let cluster = SimulatedCluster([.classic, .stable, .stableTicket, .wecom])
         let node = cluster.node(otherThan: cluster.startOutage())
+        node.peersUnreachableUntil = .infinity
         node.restart()
 
         let renewable: [CredentialID] = [.stable, .stableTicket, .wecom]

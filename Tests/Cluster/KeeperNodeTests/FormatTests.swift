@@ -28,10 +28,12 @@ import Testing
 
     @Test func `the member format is stable`() throws {
         let member = """
-            {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "hasProvisional": true,
-             "incarnation": 2, "inventoryDigest": "dd", "name": "a", "problems": ["c"], "reachesWeChat": false,
+            {"acceptedApps": ["wx1"], "address": "http://a", "appsDigest": 4, "callWindow": \(Self.second),
+             "failingChecks": ["disk"], "faults": ["wechat", "address"], "hasProvisional": true, "hasToken": true,
+             "incarnation": 2, "inventoryDigest": "dd", "isDraining": false, "isReady": true, "leader": "b",
+             "name": "a", "passingChecks": ["redis"], "problems": ["c"], "rejectedApps": ["wx2"],
              "reloadedAt": {"nanoseconds": 8}, "startedAt": {"nanoseconds": 7}, "tickedAt": {"nanoseconds": 6},
-             "version": "0.1.0"}
+             "unreachablePeers": ["c"], "version": "0.1.0", "wasFetchRejected": false}
             """
         try expectRoundTrip(of: Member.self, member)
     }
@@ -63,7 +65,8 @@ import Testing
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"lookup": {}}}}}"#,
         #"{"stepDown": {"client": "ops"}}"#,
         #"{"inventory": {}}"#,
-        #"{"inventoryDigest": {}}"#,
+        #"{"status": {}}"#,
+        #"{"hasValidKey": {"client": "shop"}}"#,
         #"{"outcomes": {}}"#,
         """
         {"catchUp": {"_0": {"author": "ops", "changedAt": 1, "name": {"item": {"_0": {"app": {"_0": "wx1"}}}},
@@ -99,7 +102,7 @@ import Testing
           {"credential": \(credential), "isRefreshed": true, "isStillValid": false, "time": {"nanoseconds": 1}}}}}}
         """,
         #"{"inventory": {"_0": {"digest": "dd", "items": [{"app": {"_0": "wx1"}}, {"secret": "ss"}]}}}"#,
-        #"{"inventoryDigest": {"_0": "dd"}}"#,
+        #"{"hasValidKey": {"_0": true}}"#,
         #"{"stepDown": {"_0": {"handedOver": {"_1": 4, "gap": \#(second), "to": "b"}}}}"#,
         #"{"stepDown": {"_0": {"notLeader": {}}}}"#,
         #"{"stepDown": {"_0": {"noPeer": {}}}}"#,

@@ -39,7 +39,7 @@ struct MembershipTests {
         var node = NodeState(me: a)
         node.isStoreReachable = true
         node.confirmedAt = .origin
-        node.update(members: [SeenMember(b, silence: .seconds(3600))])
+        node.heartbeats = [SeenMember(b, silence: .seconds(3600))]
 
         #expect(membership.observe(node, at: .seconds(10)) == [])
         #expect(membership.observe(node, at: .seconds(13)) == [.nodeLost(b.name)])
@@ -66,6 +66,6 @@ struct MembershipTests {
             return member
         }
 
-        #expect(members.alarms.map(\.kind) == (isAlarm ? ["node-crashing"] : []))
+        #expect(MemberAlarms.crashAlarms(members).map(\.kind) == (isAlarm ? ["node-crashing"] : []))
     }
 }

@@ -92,7 +92,7 @@ import Testing
     @Test func `a query for another node is rejected`() async throws {
         try await TestCluster.run { cluster in
             var sender = Sender(to: try await cluster.start())
-            sender.request.operation = .inventoryDigest
+            sender.request.operation = .status
             sender.request.recipient -= 1
             sender.request.recipientName = NodeName("another")
 

@@ -172,7 +172,7 @@ private struct CommandGenerator {
 
         let restartedAlice = Member(name: alice.name, incarnation: 3, address: "http://c")
         var sender = pick(alice, bob, restartedAlice)
-        sender.reachesWeChat = pick(true, false)
+        sender.isReady = pick(true, false)
 
         return Choices(
             id: id,

@@ -40,7 +40,7 @@ import Testing
         try await TestServer.with { node throws in
             #expect(try await node.get("/readyz").status == 200)
 
-            node.fake.with { $0.snapshot.node.isDraining = true }
+            node.fake.with { $0.snapshot.node.me.isDraining = true }
             #expect(try await node.get("/readyz").status == 200)
 
             node.fake.with { $0.now = $0.now + .milliseconds(10) }

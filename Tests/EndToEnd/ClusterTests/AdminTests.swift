@@ -128,40 +128,35 @@ import WeChatSimulator
             let cutOff = try await cluster.follower()
             let admin = cluster.admin(try #require(cluster.nodes.firstIndex { $0 !== cutOff }))
             cutOff.relays[.redis]?.cut()
-            try await eventually(admin, shows: "node-missing")
+            try await eventually(admin, shows: "node-cannot-reach-redis")
 
             #expect(try await admin.send("DELETE", "/admin/clients/lab")["pending"] == #"["\#(cutOff.name)"]"#)
         }
     }
 
-    @Test func aKilledNodeIsListedAsDownInsteadOfPending() async throws {
+    @Test func revokingFailsIfAMemberHasNotConfirmed() async throws {
         try await withCluster { cluster in
             await cluster.nodes[2].kill()
-            try await eventually(cluster.admin(0), shows: "node-missing")
 
-            let revocation = try await cluster.admin(0).send("DELETE", "/admin/clients/lab")
-            #expect(revocation["pending"] == "[]")
-            #expect(revocation["down"] == #"["c"]"#)
-            let command = try await cluster.admin(0).run("client", "add", "shop", "--apps", "all")
-            #expect(command.errors.contains("not yet confirmed by c"))
+            let command = try await cluster.admin(0).run("client", "revoke", "caller")
+
+            #expect(command.terminationStatus == .exited(1))
+            #expect(command.output.contains("may still work on c"))
         }
     }
 
-    @Test func anUnreachableNodeIsListedAsPending() async throws {
+    @Test func revokingFailsUntilAKeyInAnotherNodesFileIsRevokedToo() async throws {
         try await withCluster {
             $0.nodes = 2
         } do: { cluster in
-            let node = cluster.nodes[1]
-            // The kernel fails a TCP connection to a multicast address at once, with "network is unreachable".
-            try node.configure(replacing: "advertise: http://127.0.0.1", with: "advertise: http://224.0.0.1")
-            // Restart the node, so that the roster has its new address.
-            try await node.stop()
-            try await node.start()
-            try await eventually(cluster.admin(0), shows: "224.0.0.1")
-            try await node.stop()
-            try await eventually(cluster.admin(0), shows: "node b stopped")
+            try cluster.nodes[1].reload(replacing: cluster.plan.callerKey, with: "a-key-that-only-node-b-knows")
+            try await eventually(cluster.admin(0), shows: #""clients_differ":true"#)
 
-            #expect(try await cluster.admin(0).send("DELETE", "/admin/clients/lab")["pending"] == #"["b"]"#)
+            let command = try await cluster.admin(0).run("client", "revoke", "caller")
+
+            #expect(command.terminationStatus == .exited(1))
+            #expect(command.errors.contains("the file on b gives this client another key"))
+            try await cluster.admin(1).run("client", "revoke", "caller").checked()
         }
     }
 

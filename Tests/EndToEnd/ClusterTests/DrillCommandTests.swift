@@ -64,11 +64,12 @@ import Testing
             let follower = try await cluster.follower()
             try await eventually(leader.http, shows: #""name":"\#(follower.name)""#)
             follower.relays[.peers]?.cut()
+            try await eventually(follower.http, shows: "peer-unreachable")
 
             let drill = try await leader.http.run("drill")
 
             #expect(drill.terminationStatus == .exited(1))
-            #expect(drill.errors.contains("cannot forward reports"))
+            #expect(drill.errors.contains("cannot reach node \(follower.name) at http://127.0.0.1:"))
             #expect(await leader.isLeader)
         }
     }

@@ -34,7 +34,7 @@ import WeChatSimulator
             try await cutOff.stop()
             cutOff.relays[.redis]?.cut()
             try await cutOff.start()
-            try await eventually(admin, shows: "node b stopped")
+            try await eventually(admin, shows: "node b is running, but")
 
             let revocation = try await admin.send("DELETE", "/admin/clients/lab")
             #expect(revocation["pending"] == #"["b"]"#)
@@ -43,27 +43,56 @@ import WeChatSimulator
         }
     }
 
-    @Test func aNodeWithoutRedisGetsANewClassicTokenFromAPeerThatHasRestarted() async throws {
+    @Test func aClassicTokenSurvivesARollingRestartWithoutRedis() async throws {
         try await withCluster {
             $0.leaseTTL = .seconds(3)
             $0.nodes = 2
             $0.hasRelays = true
             $0.apps = [LabApp(classic, .classic)]
-            // A short overlap makes the cut-off node ask its peer sooner.
-            $0.overlap = .seconds(10)
+        } do: { cluster in
+            let token = try await cluster.token(of: classic)
+            for node in cluster.nodes {
+                node.relays[.redis]?.cut()
+            }
+
+            for node in cluster.nodes {
+                try await node.stop()
+                try await node.start()
+                try await eventually("the node is ready") { await node.http.isOK("/readyz") }
+                #expect(await node.http.token(of: classic) == token)
+            }
+        }
+    }
+
+    @Test func nodesThatDieDuringARedisOutageAreUnknown() async throws {
+        try await withCluster {
+            $0.hasRelays = true
         } do: { cluster in
             try await cluster.waitForHeartbeats()
-            let leader = try await cluster.leader()
-            let cutOff = try await cluster.follower()
-            let oldToken = try await cluster.token(of: classic)
-            cutOff.relays[.redis]?.cut()
-            try await leader.stop()
-            try await leader.start()
+            let survivor = cluster.nodes[0]
+            survivor.relays[.redis]?.cut()
 
-            try await leader.http.forceRefresh(classic) { cluster.wechat.token(of: classic) != oldToken }
+            await cluster.nodes[1].kill()
+            await cluster.nodes[2].kill()
 
-            let newToken = try #require(cluster.wechat.token(of: classic))
-            try await eventually(cutOff.http, shows: newToken, at: "/token?appid=\(classic)")
+            try await eventually(survivor.http, shows: "1 of 3 nodes up")
+            let list = try await survivor.http.run("node", "list").checked()
+            #expect(list.ranges(of: "unknown").count == 2)
+        }
+    }
+
+    @Test func aDegradedNodeStillServesButClosesItsConnections() async throws {
+        try await withCluster {
+            $0.hasRelays = true
+        } do: { cluster in
+            let node = try await cluster.follower()
+            node.relays[.redis]?.cut()
+            try await eventually(node.http, shows: #""reasons":["degraded"]"#, at: "/readyz")
+
+            try await eventually("a read closes its connection") {
+                let read = try await node.http.get("/token")
+                return read.status == 200 && read.header("connection") == "close"
+            }
         }
     }
 

@@ -14,7 +14,7 @@ struct WorldTests {
         #expect(rotations > 600, "too few rotations to exercise the invariants")
     }
 
-    @Test(arguments: Rule.allCases)
+    @Test(arguments: Rule.allCases.filter { $0 != .deferToBetterPeers })
     func `calls overlap if any one rule is disabled`(rule: Rule) {
         let trial = Trial(.ordinary, without: rule)
         let findsOverlap = (UInt64(1)...5000).contains { seed in
@@ -22,6 +22,14 @@ struct WorldTests {
             return violation?.text.hasSuffix("overlap") == true
         }
         #expect(findsOverlap)
+    }
+
+    @Test func `requests keep failing if a degraded node stays ready`() {
+        let trial = Trial(.ordinary, without: .deferToBetterPeers)
+        let findsFailure = (UInt64(1)...200).contains { seed in
+            trial.run(seed: seed).violation?.text.hasSuffix("behind the readyOnly balancer") == true
+        }
+        #expect(findsFailure)
     }
 
     @Test(arguments: [77_791, 109_174, 143_081])

@@ -149,7 +149,7 @@ final class FakeNode: NodeAPI {
     }
     var me: Member { state.me }
     var isDraining: Bool { snapshot.node.isDraining }
-    var inventoryDigest: Fingerprint { inventory.digest }
+    var isReady: Bool { !isDraining }
 
     var registryState: Registrar.State { Registrar.State(registry: Registry(file: directory.value.configuration)) }
 
@@ -191,17 +191,10 @@ final class FakeNode: NodeAPI {
         with { $0.stepDownOutcome }
     }
 
-    func ping(_ peer: Member) async throws(Message) {}
-
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
         guard let outcome = with({ $0.forwardedOutcome }) else { throw .forwardFailed(to: leader, error: "timed out") }
         return outcome
     }
-
-    var members: [MemberStatus] { state.members.map { MemberStatus($0.member, state: $0.isMissing ? .lost : .up) } }
-    var runningPeers: [Member] { state.peers }
-    var absentMembers: [NodeName] { members.filter { $0.state != .up }.map(\.name) }
-    var removedMembers: Set<NodeName> { [] }
 
     func recordUnqueuedEvents(_ counts: [NodeName: Int]) {}
 
@@ -209,6 +202,9 @@ final class FakeNode: NodeAPI {
         throw .unknown
     }
 
+    func recordDiskCheck(isWritable: Bool) {}
+
+    let callWatch = CallWatch()
     let alarmBoard = AlarmBoard()
     let outcomes = OutcomeLedger()
     var diagnosis: Diagnosis { Diagnosis(snapshot, at: now) }

@@ -12,4 +12,7 @@ package enum Contact: String, Codable, Sendable {
     case failed
     /// This node's IP address is not on the account's allow-list.
     case addressRejected
+
+    /// Whether this is a failure that other nodes might not have.
+    var mayBeLocal: Bool { self == .failed || self == .addressRejected }
 }

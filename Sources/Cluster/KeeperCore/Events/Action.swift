@@ -12,6 +12,12 @@ package indirect enum Action: Sendable {
     ///
     /// There is a second attempt only if that node rejected the timestamp of the first.
     case forward(Forward)
+    /// Ask a member for its status, with a timeout of `Schedule.statusTimeout`.
+    case requestStatus(Member)
+    /// Send WeChat a request without credentials on a new connection, with a timeout of `Schedule.weChatCheckTimeout`.
+    case checkWeChat
+    /// Like `probe`, but to find out whether WeChat accepts this node's IP address.
+    case checkAddress(Probe)
     case respond(WaiterID, RefreshResponse)
     case note(Notice)
 
@@ -44,5 +50,12 @@ package indirect enum Action: Sendable {
         package var account: Fingerprint?
         package var token: Token
         package var deadline: Instant
+
+        init(of id: CredentialID, _ credential: Credential, deadline: Instant) {
+            credentialID = id
+            account = credential.account
+            token = credential.token
+            self.deadline = deadline
+        }
     }
 }

@@ -1,7 +1,7 @@
 /// Something that happened to a node.
 ///
-/// The *shell* is the code around the core that does the I/O. It completes every `send`, `call`, `probe` and `forward`
-/// action with exactly one event. These events can arrive in any order.
+/// The *shell* is the code around the core that does the I/O. It completes every action that sends a request with
+/// exactly one event. These events can arrive in any order.
 package indirect enum Event: Sendable {
     /// The node has started, or the time in `Node.nextWakeUp` has arrived.
     case woke
@@ -14,6 +14,18 @@ package indirect enum Event: Sendable {
     case probeCompleted(CredentialID, ProbeOutcome)
     /// The other node's response, or nil if there was none or it failed authentication.
     case forwarded(Forward, RefreshResponse?)
+    case statusRequestEnded(NodeName, StatusResponse)
+    /// The failure is nil if WeChat responded, and its contact is `untried` if the check could not be made.
+    case weChatChecked(FetchFailure?)
+    case addressChecked(AppID, ProbeOutcome)
+    /// The result of a test write. See `NodeState.wantsDiskCheck`.
+    case diskChecked(isWritable: Bool)
+    /// A gateway call or a login has failed to reach WeChat, or is slow.
+    case weChatSuspected
+    /// WeChat has rejected this node's IP address in a gateway call or a login.
+    case addressSuspected(AppID)
+    /// The shell has a new roster, whose times are on a clock that is `storeOffset` ahead of ours.
+    case rosterChanged(Roster, storeOffset: Duration)
     /// A caller requests a refresh.
     ///
     /// It gets exactly one `respond` within `Schedule.maxRefreshWait`.

@@ -25,8 +25,7 @@ extension CredentialKeeper {
     /// `Schedule.maxConcurrentSteps` and hold up renewals.
     mutating func lookUp(at peer: Member, _ context: inout NodeContext) {
         forward(RefreshRequest(credentialID: id, reason: .lookup), to: peer, &context)
-        let pause = policy.fetchRotates ? context.schedule.fastCheckInterval : Schedule.lookupPause
-        polling.lookupWasSent(nextAt: context.now + max(pause, context.checkRound))
+        polling.lookupWasSent(at: context.now)
     }
 
     /// Whether this node would have to stand in if the last leader did not respond.
@@ -46,14 +45,10 @@ extension CredentialKeeper {
             activity = .idle
             polling.requestEnded(at: context.now)
         }
-        let isLookup = forward.request.reason == .lookup
-        if isLookup {
-            polling.lookupEnded(gotResponse: response != nil)
-        }
         guard let response else { return }
 
         // Compute this first, because adopting a credential can change our duty.
-        let replacesRecord = !isLookup && reliesOnLeader(for: forward.request, context)
+        let replacesRecord = forward.request.reason != .lookup && reliesOnLeader(for: forward.request, context)
         if case .token(let grant) = response {
             let theirs = grant.credential.localized(senderTime: grant.time, sentAt: forward.sentAt)
             if shouldAdopt(theirs, inResponseTo: forward.request) {
@@ -94,7 +89,8 @@ extension CredentialKeeper {
             }
         case .token, .unknownApp, .lacksParentToken:
             polling.markLeaderUnableToFetch(until: context.now + Schedule.responseWait)
-        case .unreachable(_, let retryAfter) where response.isUnableToFetch:
+        case .unreachable(_, let retryAfter) where response.isUnableToFetch,
+            .rejected(_, let retryAfter) where response.isUnableToFetch:
             polling.markLeaderUnableToFetch(until: context.now + max(retryAfter, Schedule.responseWait))
         case .rejected(let failure, _), .unreachable(let failure, _):
             // A report can also fail because WeChat rejects the probe, so only the response to a renewal shows the

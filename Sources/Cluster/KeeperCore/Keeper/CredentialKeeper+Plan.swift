@@ -1,3 +1,5 @@
+import Basics
+
 extension CredentialKeeper {
     /// This node's current duty for the credential.
     ///
@@ -210,15 +212,23 @@ extension CredentialKeeper {
 
     /// During a store outage, asks the peers in turn for a credential that this node cannot fetch itself.
     private func planLookup(_ plan: inout Plan, _ context: NodeContext) {
-        guard context.situation.isStoreUnavailable else { return }
-        // This may be the only node that has lost the store, and the others may have replaced the classic token.
-        let mayMissRotation = policy.fetchRotates && context.situation.isIsolated
-        let cannotReachWeChat = duty(context) == .standIn && retry.isWeChatUnreachable
-        guard mayMissRotation || cannotReachWeChat else { return }
+        guard context.situation.canAskPeers, let pause = lookupPause(context) else { return }
+        guard let peer = polling.nextPeer(among: context.view.lookupTargets) else { return }
 
-        if let peer = polling.nextPeer(among: context.peers) {
-            plan.consider(.lookUp(peer), at: polling.notBefore)
+        // With many apps, spread the lookups over a round of checks.
+        let first = context.outageStart + context.checkRound.scaled(by: jitter)
+        let next = polling.lastLookup.map { $0 + max(pause, context.checkRound) } ?? first
+        plan.consider(.lookUp(peer), at: max(first, next))
+    }
+
+    /// The time between lookups, or nil if none are needed.
+    private func lookupPause(_ context: NodeContext) -> Duration? {
+        if policy.fetchRotates {
+            // Ask even if the token seems fine, because a leader that still has the store may have replaced it.
+            return usableCredential(at: context.now) == nil ? Schedule.lookupPause : context.schedule.fastCheckInterval
         }
+        let cannotFetch = duty(context) == .standIn && retry.lastFailure?.contact.mayBeLocal == true
+        return cannotFetch ? Schedule.lookupPause : nil
     }
 
     // MARK: Checking

@@ -19,9 +19,6 @@ extension CredentialKeeper {
     /// Schedules an extra check at `time` or soon after.
     mutating func check(at time: Instant, _ schedule: Schedule) {
         watch.requestExtraCheck(at: time, schedule)
-        if policy.fetchRotates {
-            polling.restartLookups(at: time)
-        }
     }
 
     /// Schedules a check at `time`, because the credential may have expired unnoticed.
@@ -38,13 +35,7 @@ extension CredentialKeeper {
     mutating func probe(_ context: inout NodeContext) {
         guard let current else { return }
         activity = .probing(current.fingerprint, isReported: demand.hasReport)
-        let probe = Action.Probe(
-            credentialID: id,
-            account: current.account,
-            token: current.token,
-            deadline: context.callDeadline
-        )
-        context.actions.append(.probe(probe))
+        context.actions.append(.probe(Action.Probe(of: id, current, deadline: context.callDeadline)))
     }
 
     mutating func handleProbeOutcome(_ outcome: ProbeOutcome, _ context: inout NodeContext) {

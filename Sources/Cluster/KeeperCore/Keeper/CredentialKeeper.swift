@@ -201,12 +201,11 @@ struct CredentialKeeper {
 
     /// Whether callers should use other nodes because our classic token may be out of date.
     private func isOutOfSync(_ context: NodeContext) -> Bool {
-        guard context.situation.isIsolated else { return false }
+        guard context.situation.isIsolated, !context.situation.canAskPeers else { return false }
         if isUncheckable, watch.lastProbeFailure != .rejected { return true }
 
         // A dead token is not enough, because during a store outage every node may have the same one. But if there are
         // several peers and none responds, this node is probably cut off, and they have a new token.
-        let peerCount = context.peers.count
-        return needsRotation && peerCount > 1 && polling.unansweredLookups >= peerCount
+        return needsRotation && context.view.members.count > 2
     }
 }

@@ -91,5 +91,5 @@ extension Schedule {
     /// Whether the rule is enforced.
     ///
     /// Only the simulation ever disables a rule.
-    fileprivate func follows(_ rule: Rule) -> Bool { omittedRule != rule }
+    func follows(_ rule: Rule) -> Bool { omittedRule != rule }
 }

@@ -25,29 +25,25 @@ struct Lease {
     private var heartbeat = Heartbeat.missing
     /// After resigning, this node does not try to take the lease until this time.
     private var cooldownEnd = Instant.origin
-    /// After failing to reach WeChat, this node leaves a released lease to other nodes until this time.
-    private var ineligibleUntil = Instant.origin
-    /// The number of consecutive calls that did not reach WeChat, across all apps.
-    private var failedCalls = 0
 
     func isLeader(at now: Instant) -> Bool { isMine && now < leadsUntil }
 
-    func reachesWeChat(at now: Instant) -> Bool { now >= ineligibleUntil }
-
     /// Fills in the tick's conditions for acquiring the lease.
     ///
-    /// If `defers` is true, the node leaves a released lease to other nodes, but still takes an expired one.
+    /// The node leaves a released lease to other nodes if `defers` is true or one of them is fitter. It still takes an
+    /// expired one, but gives a fitter node a head start.
     func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
         guard now >= cooldownEnd, admission.mayLead else { return }
         tick.highestEpoch = epoch
 
-        let isEligible = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
-        tick.takesReleased = isEligible && !defers
+        let hasFitterRival = peers.contains { $0.name != holder?.name && $0.fitness > tick.member.fitness }
+        let delay = hasFitterRival ? Schedule.headStart : .zero
+        tick.takesReleased = !hasFitterRival && !defers
 
         // If the lease key disappears, its holder takes it back, so that eviction in Redis does not change the leader.
         if isMine || !hasSeenTerm {
             tick.expired = .missing
-        } else if now >= acquirableAt {
+        } else if now >= acquirableAt + delay {
             tick.expired = heartbeat
         }
     }
@@ -139,19 +135,6 @@ struct Lease {
         isMine = false
         holder = nil
         context.note(.resigned(epoch, reason))
-    }
-
-    /// Records whether a call reached WeChat.
-    /// - Returns: whether another node should try instead.
-    mutating func recordContact(_ contact: Contact, at now: Instant) -> Bool {
-        guard contact != .untried else { return false }
-        failedCalls = contact == .failed ? failedCalls + 1 : 0
-
-        let isIneligible = contact == .addressRejected || failedCalls >= Schedule.failuresBeforeResigning
-        if isIneligible {
-            ineligibleUntil = now + Schedule.ineligiblePeriod
-        }
-        return isIneligible
     }
 
     private var hasSeenTerm: Bool { epoch != 0 }

@@ -42,12 +42,12 @@ package enum RefreshResponse: Hashable, Codable, Sendable {
 
     /// Whether the responding node failed for a reason that might not affect other nodes.
     ///
-    /// An error from WeChat does not count: other nodes would get the same error and only use up quota.
+    /// Of WeChat's errors, only a rejected address counts. Other nodes would get the rest too, and only use up quota.
     var isUnableToFetch: Bool {
         switch self {
-        case .unreachable(let failure, _): failure.contact == .failed
+        case .unreachable(let failure, _), .rejected(let failure, _): failure.contact.mayBeLocal
         case .unknownApp, .lacksParentToken: true
-        case .token, .tooSoon, .rejected, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: false
+        case .token, .tooSoon, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: false
         }
     }
 }

@@ -50,7 +50,7 @@ package struct CredentialState: Equatable, Sendable {
     var isWithheld = false
     /// Whether the node is isolated and its token may be out of date.
     ///
-    /// Either it cannot check the token, or the token is dead and no peer is reachable.
+    /// No peer responds, and the token is dead or cannot be checked.
     var isOutOfSync = false
 
     package var id: CredentialID { spec.id }

@@ -17,10 +17,10 @@ package struct NodeHealth: Equatable, Sendable {
         /// The leader has not yet tried to fetch every token.
         case awaitingTokens = "awaiting-tokens"
         case noValidToken = "no-valid-token"
-        /// It cannot reach the store, and its classic tokens may be out of date.
-        ///
-        /// Either it cannot check them, or one is dead and no peer is reachable.
+        /// It reaches neither the store nor a peer, and a classic token is dead or cannot be checked.
         case outOfSync = "out-of-sync"
+        /// It has a fault, and two other nodes are better. See `FaultDetector`.
+        case degraded
     }
 
     package var node: NodeName
@@ -38,6 +38,8 @@ package struct NodeHealth: Equatable, Sendable {
     package var syncAge: Duration?
     /// Empty if the node is ready.
     package var reasonsNotReady: [ReasonNotReady]
+    /// Empty unless the node is degraded.
+    package var faults: [NodeFault]
     /// Whether the node's responses are marked `stale`.
     package var isStale: Bool
     /// The number of apps, not counting tickets.
@@ -47,4 +49,7 @@ package struct NodeHealth: Equatable, Sendable {
 
     /// Whether callers should be sent here.
     package var isReady: Bool { reasonsNotReady.isEmpty }
+
+    /// Whether the node passes `/readyz?strict`.
+    package var isStrictlyReady: Bool { isReady && faults.isEmpty }
 }

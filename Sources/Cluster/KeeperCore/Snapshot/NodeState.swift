@@ -8,18 +8,25 @@ package struct NodeState: Sendable {
     }
 
     package var me: Member
-    /// The nodes with a heartbeat in the store, even an old one, sorted by name and including this one.
-    package var members: [SeenMember] = []
+    package var view: ClusterView
+    /// The store's last list of heartbeats, including old ones.
+    ///
+    /// To find out who is up, use `view`.
+    package var heartbeats: [SeenMember] = []
     /// How the other nodes' configurations differ from this node's.
     package var comparison = Comparison()
-    /// Whether the process is shutting down.
-    package var isDraining = false
     /// When the loop last ran.
     package var lastEventAt = Instant.origin
     var duplicateName: DuplicateName?
 
-    // The lease.
+    // The faults. See `FaultDetector`.
+    /// Whether the shell should make a test write every second, because this node or a peer cannot write its outbox.
+    package var wantsDiskCheck = false
+    /// The cause of the `wechat` fault.
+    package var weChatFailure: FetchFailure?
+    var defersToPeers = false
 
+    // The lease.
     /// The current term.
     package var epoch: Epoch = 0
     /// The node that led last, whether or not its lease has expired.
@@ -43,6 +50,14 @@ package struct NodeState: Sendable {
     /// When the `foreignData` alarm clears.
     var foreignDataUntil = Instant.origin
 
+    init(me: Member) {
+        self.me = me
+        view = MemberTracker().view(of: me, isStoreUnavailable: false, at: .origin)
+    }
+
+    /// Whether the process is shutting down.
+    package var isDraining: Bool { me.isDraining }
+
     /// Whether the store is reachable and accepts all commands that the tokens need.
     package var isStoreWorking: Bool { isStoreReachable && storeRejection == nil }
 
@@ -57,12 +72,6 @@ package struct NodeState: Sendable {
         guard let confirmedAt else { return .origin }
         return confirmedAt + Schedule.staleAfter
     }
-
-    /// The other nodes that were alive when the store last replied, and so could take over.
-    package var peers: [Member] { members.filter { !$0.isMissing && $0.member.name != me.name }.map(\.member) }
-
-    /// Whether `name` is this node or one of its `peers`.
-    package func hasHeartbeat(from name: NodeName) -> Bool { name == me.name || peers.contains { $0.name == name } }
 
     /// Whether another process has recently sent a heartbeat under this node's name.
     package func hasDuplicateName(at now: Instant) -> Bool {
@@ -86,7 +95,7 @@ package struct NodeState: Sendable {
     /// Why this node cannot step down, or nil if it can.
     package func stepDownRejection(at now: Instant) -> StepDownOutcome? {
         guard isLeader(at: now) else { return .notLeader(leader(at: now)) }
-        return peers.isEmpty ? .noPeer : nil
+        return view.candidates.isEmpty ? .noPeer : nil
     }
 
     /// The outcome of a step-down that was requested at `start`, or nil until another node leads.
@@ -109,20 +118,6 @@ package struct NodeState: Sendable {
         isStoreReachable = health.isStoreReachable
         storeRejection = health.rejection
         tickError = health.tickError
-    }
-
-    /// Adopts the store's list of nodes.
-    ///
-    /// The list was read before our tick was applied, so it may omit this process or show it as missing.
-    mutating func update(members listed: [SeenMember]) {
-        members = listed
-        let isListedAsAlive = listed.contains { $0.member.incarnation == me.incarnation && !$0.isMissing }
-        if isListedAsAlive { return }
-
-        let name = me.name
-        members.removeAll { $0.member.name == name }
-        let position = members.count { $0.member.name < name }
-        members.insert(SeenMember(me, silence: .zero), at: position)
     }
 }
 

@@ -12,6 +12,8 @@ package struct Snapshot: Sendable {
     package var isSingleNode = false
     /// Whether the cluster may have apps and clients that this node has never seen.
     package var directoryMayBeIncomplete = false
+    /// Whether any app has callbacks.
+    package var receivesCallbacks = false
 
     /// The app that each current and previous token belongs to.
     ///
@@ -39,7 +41,7 @@ package struct Snapshot: Sendable {
             }
         case .unpublish(let id):
             remove(id)
-        case .send, .call, .probe, .forward, .respond, .note:
+        case .send, .call, .probe, .forward, .requestStatus, .checkWeChat, .checkAddress, .respond, .note:
             break
         }
     }
@@ -123,6 +125,7 @@ package struct Snapshot: Sendable {
             storeRejection: node.storeRejection,
             syncAge: node.confirmedAt.map { (now - $0).atLeastZero },
             reasonsNotReady: reasonsNotReady(at: now),
+            faults: node.me.faults,
             isStale: now >= node.staleAt,
             appCount: credentials.keys.count { !$0.isTicket },
             unhealthyAppCount: unhealthyApps.count
@@ -140,7 +143,13 @@ package struct Snapshot: Sendable {
         )
     }
 
-    private func reasonsNotReady(at now: Instant) -> [NodeHealth.ReasonNotReady] {
+    /// Whether any app has a valid token.
+    package func hasToken(at now: Instant) -> Bool {
+        credentials.values.contains { !$0.id.isTicket && $0.isValid(at: now) }
+    }
+
+    /// Why callers should use other nodes, computed in time proportional to the number of apps.
+    package func reasonsNotReady(at now: Instant) -> [NodeHealth.ReasonNotReady] {
         NodeHealth.ReasonNotReady.allCases.filter { reason in
             switch reason {
             case .draining: node.isDraining
@@ -148,24 +157,34 @@ package struct Snapshot: Sendable {
             case .starting: node.confirmedAt == nil && awaitsAnyToken(at: now)
             case .awaitingChanges: directoryMayBeIncomplete
             case .awaitingTokens: node.awaitsLeader && awaitsAnyToken(at: now)
-            case .noValidToken: hasNoValidToken(at: now)
+            case .noValidToken: hasNothingToServe(at: now)
             case .outOfSync: credentials.values.contains(where: \.isOutOfSync)
+            case .degraded: node.defersToPeers
             }
         }
     }
 
-    /// Whether the node has apps but no valid token.
+    /// Whether the node has apps but no valid token, and is not needed for callbacks either.
     ///
     /// A node without apps is ready, because the load balancer must let through the request that adds the first app.
-    private func hasNoValidToken(at now: Instant) -> Bool {
-        let hasToken = credentials.values.contains { !$0.id.isTicket && $0.isValid(at: now) }
-        return !hasToken && !credentials.isEmpty
+    private func hasNothingToServe(at now: Instant) -> Bool {
+        guard !credentials.isEmpty, !hasToken(at: now) else { return false }
+        return !receivesCallbacks || mayClusterHaveToken(at: now)
+    }
+
+    /// Whether the leader may have a token that this node lacks or, if there is no leader, whether any peer may.
+    private func mayClusterHaveToken(at now: Instant) -> Bool {
+        if node.isLeader(at: now) { return false }
+        if let leader = node.leader(at: now) { return leader.hasToken }
+
+        let isCutOff = node.view.peers.isEmpty && node.view.members.contains { $0.state == .unknown }
+        return isCutOff || node.view.peers.contains(where: \.member.hasToken)
     }
 
     /// Whether any app is still waiting for its first token or failure.
     ///
-    /// A node that starts during a store outage cannot get classic tokens. It reports that it is not ready, so that
-    /// callers use the other nodes. This lasts until those nodes' tokens must have expired too.
+    /// A node that starts during a store outage can get classic tokens only from its peers. Until it does, it is not
+    /// ready, so that callers use the other nodes. This lasts until those nodes' tokens must have expired too.
     private func awaitsAnyToken(at now: Instant) -> Bool {
         let hasGivenUpOnStore = node.isStoreUnavailable && now.sinceOrigin >= Schedule.classicLifetime
         return credentials.values.contains { state in
@@ -184,7 +203,8 @@ package struct Snapshot: Sendable {
         guard !node.isDraining else { return [] }
 
         var alarms: [ClusterAlarm] = []
-        if let reason = reasonsNotReady(at: now).first {
+        // Each fault has an alarm of its own.
+        if let reason = reasonsNotReady(at: now).first, reason != .degraded {
             alarms.append(.notReady(reason))
         }
         if let alarm = storeOrLeaseAlarm(at: now) {

@@ -77,11 +77,6 @@ package struct Diagnosis: Sendable {
             problems.append(ClusterProblem(message: .inDoubt, credentialIDs: uncertain.map(\.id)))
         }
 
-        // Report that a node cannot reach WeChat only if no alarm gives a more specific cause.
-        if !coreAlarms.contains(where: \.hasKnownCause) {
-            let cutOff = snapshot.node.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
-            problems += cutOff.map { ClusterProblem(message: .nodeCannotReachWeChat($0.member.name)) }
-        }
         return problems.sorted { $0.message.severity > $1.message.severity }
     }
 
@@ -106,7 +101,7 @@ package struct Diagnosis: Sendable {
     /// Entries that fail to decode are skipped, because they may come from a newer version.
     private var allPostedProblems: [ClusterProblem] {
         let local = (posted.own + posted.shared).map(ClusterProblem.init)
-        let encoded = snapshot.node.peers.flatMap(\.problems)
+        let encoded = snapshot.node.view.peers.flatMap(\.member.problems)
         let remote = encoded.compactMap { try? JSON.decode(ClusterProblem.self, from: Array($0.utf8)) }
         return (local + remote).grouped(by: \.self).map { $0[0] }
     }
@@ -124,15 +119,6 @@ extension ClusterProblem {
 }
 
 extension ClusterAlarm {
-    fileprivate var hasKnownCause: Bool {
-        switch self {
-        case .noToken(_, let failure): failure != nil
-        case .storeUnreachable(let cause): cause != nil
-        case .stopped, .failing: true
-        default: false
-        }
-    }
-
     /// The alarm without libcurl's error text, which would clutter the summary.
     ///
     /// The history has it.

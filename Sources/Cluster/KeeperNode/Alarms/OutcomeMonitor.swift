@@ -13,7 +13,6 @@ struct OutcomeMonitor {
 
     let ledger: OutcomeLedger
     let peers: PeerClient
-    let memberMonitor: MemberMonitor
     let table: ReadTable
     let directory: CurrentDirectory
     let board: AlarmBoard
@@ -35,7 +34,7 @@ struct OutcomeMonitor {
 
     private func peerTables() async -> [NodeName: OutcomeTable] {
         await withTaskGroup(of: (NodeName, OutcomeTable?).self) { group in
-            for node in memberMonitor.runningPeers {
+            for node in table.node.view.peers.map(\.member) {
                 group.addTask { [peers] in (node.name, await peers.outcomes(of: node)) }
             }
             var tables: [NodeName: OutcomeTable] = [:]

@@ -8,20 +8,18 @@ import WeChatAPI
 /// The result of a committed change, as reported to the administrator.
 package struct ChangeReceipt: Sendable {
     package let commit: Registrar.Commit
-    /// The nodes that may be running and have not confirmed the change.
+    /// The members that have not confirmed the change.
     ///
     /// They apply it as soon as they reach the store.
     package var pending: [NodeName] = []
-    /// The members that have no heartbeat and refuse connections.
-    ///
-    /// Such a node could still be running without the change, at a new address or behind a firewall.
-    package var down: [NodeName] = []
+    /// After a revocation, the members whose file gives the client a key that this node does not know.
+    package var withOtherKeys: [NodeName] = []
 }
 
 /// Applies a change to the cluster: tests a new secret, commits, records the author, and waits for the other nodes.
 struct ChangeCoordinator: Sendable {
-    private enum PeerStatus {
-        case confirmed, pending, down
+    private enum Confirmation {
+        case confirmed, pending, hasOtherKey
     }
 
     private static let weChatTimeout = Duration.seconds(5)
@@ -29,13 +27,12 @@ struct ChangeCoordinator: Sendable {
     /// Limits the connections that a change opens, because the roster may list many nodes that are long gone.
     ///
     /// The nodes that we do not ask count as pending.
-    private static let maxSilentNodesToAsk = 8
+    private static let maxAbsentMembersToAsk = 8
 
     let registrar: Registrar
     let weChat: WeChatAPI
     let peers: PeerClient
     let inventories: InventoryMonitor
-    let memberMonitor: MemberMonitor
     let table: ReadTable
     let inbox: LoopInbox
     let clock: NodeClock
@@ -94,12 +91,13 @@ struct ChangeCoordinator: Sendable {
     /// Otherwise an import could silently replace a node's newer AppSecret with an older one.
     private func requireAgreement(about item: Inventory.Item) async throws(ChangeRejection) {
         await inbox.refreshPeers(now: clock.now)
-        let absent = memberMonitor.absentMembers
+        let view = table.node.view
+        let absent = view.withoutHeartbeat
         guard absent.isEmpty else { throw .membersAbsent(absent) }
 
         let ours = inventories.inventory.items[item]
         var differing: [NodeName] = []
-        for peer in memberMonitor.runningPeers {
+        for peer in view.peers.map(\.member) {
             guard let theirs = await peers.inventory(of: peer) else { throw .membersAbsent([peer.name]) }
             if theirs.items[item] != ours {
                 differing.append(peer.name)
@@ -116,42 +114,46 @@ struct ChangeCoordinator: Sendable {
 
         // We need not ask a node that starts after this, because it reads the store before it listens.
         await inbox.refreshPeers(now: clock.now)
-        let node = table.node
-        let silent = memberMonitor.members
-            .filter { !node.hasHeartbeat(from: $0.name) }
-            .sorted { $0.silence < $1.silence }
-        let asked = node.peers + silent.prefix(Self.maxSilentNodesToAsk).map(\.member)
-        let notAsked = silent.dropFirst(Self.maxSilentNodesToAsk)
+        let view = table.node.view
+        // An absent member may have started again, so ask those that were seen last too.
+        let absent = view.members.filter { $0.state != .up }.sorted { $0.silence < $1.silence }
+        let asked = view.peers + absent.prefix(Self.maxAbsentMembersToAsk)
+        let notAsked = absent.dropFirst(Self.maxAbsentMembersToAsk)
 
-        return await withTaskGroup(of: (NodeName, PeerStatus).self) { group in
+        return await withTaskGroup(of: (NodeName, Confirmation).self) { group in
             for other in asked {
                 group.addTask {
-                    let status = await withTimeout(Self.peerTimeout) {
-                        await ask(other, toApply: header, hasHeartbeat: node.hasHeartbeat(from: other.name))
+                    let confirmation = await withTimeout(Self.peerTimeout) {
+                        await ask(other.member, toApply: header, of: commit.change.summary)
                     }
-                    return (other.name, status ?? .pending)
+                    return (other.name, confirmation ?? .pending)
                 }
             }
 
             var pending = notAsked.map(\.name)
-            var down: [NodeName] = []
-            for await (name, status) in group {
-                switch status {
+            var withOtherKeys: [NodeName] = []
+            for await (name, confirmation) in group {
+                switch confirmation {
                 case .confirmed: break
                 case .pending: pending.append(name)
-                case .down: down.append(name)
+                case .hasOtherKey: withOtherKeys.append(name)
                 }
             }
-            return ChangeReceipt(commit: commit, pending: pending.sorted(), down: down.sorted())
+            return ChangeReceipt(commit: commit, pending: pending.sorted(), withOtherKeys: withOtherKeys.sorted())
         }
     }
 
-    private func ask(_ other: Member, toApply header: RegistryEntry.Header, hasHeartbeat: Bool) async -> PeerStatus {
-        if await peers.hasApplied(header, at: other, timeout: Self.peerTimeout) { return .confirmed }
-        if hasHeartbeat { return .pending }
+    private func ask(
+        _ other: Member,
+        toApply header: RegistryEntry.Header,
+        of change: DirectoryChange
+    ) async -> Confirmation {
+        guard await peers.hasApplied(header, at: other, timeout: Self.peerTimeout) else { return .pending }
+        guard case .revokedClient(let client) = change else { return .confirmed }
 
-        // A node without a heartbeat may just be cut off from the store, and could still accept a revoked key. That
-        // includes a stopped node, which may have started again.
-        return await peers.isDown(other, timeout: Self.peerTimeout) ? .down : .pending
+        guard let hasKey = await peers.hasValidKey(of: client, at: other, timeout: Self.peerTimeout) else {
+            return .pending
+        }
+        return hasKey ? .hasOtherKey : .confirmed
     }
 }

@@ -10,9 +10,7 @@ struct ActionPerformer: Sendable {
     let weChat: WeChatAPI
     let peers: PeerClient
     let directory: CurrentDirectory
-    let inventories: InventoryMonitor
-    let alarms: NodeAlarms
-    let processDetails: ProcessDetails
+    let ownStatus: OwnStatus
     let schedule: Schedule
     let clock: NodeClock
     /// Throttled, because during a store outage a node may keep asking a dead leader for a whole day.
@@ -29,6 +27,12 @@ struct ActionPerformer: Sendable {
             .probeCompleted(probe.credentialID, await check(probe))
         case .forward(let forward):
             .forwarded(forward, await send(forward))
+        case .requestStatus(let member):
+            .statusRequestEnded(member.name, await peers.status(of: member))
+        case .checkWeChat:
+            .weChatChecked(await checkWeChat())
+        case .checkAddress(let probe):
+            .addressChecked(probe.credentialID.app, await check(probe))
         case .respond, .note, .publish, .publishAll, .unpublish:
             preconditionFailure("this action needs no I/O")
         }
@@ -46,10 +50,13 @@ struct ActionPerformer: Sendable {
     /// Fills in the tick's node details, which the core does not have.
     private func addingShellState(to command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
-        processDetails.fillIn(&tick.member)
-        tick.member.inventoryDigest = inventories.digest
-        tick.member.problems = alarms.forHeartbeat
+        tick.member = ownStatus.completing(tick.member)
         return .tick(tick)
+    }
+
+    private func checkWeChat() async -> FetchFailure? {
+        let apps = directory.value.configuration.apps
+        return await weChat.checkConnectivity(for: apps, before: .now + Schedule.weChatCheckTimeout)
     }
 
     private func fetch(_ call: Action.Call) async -> CallOutcome {

@@ -15,6 +15,7 @@ struct NodeLoop: Sendable {
     }
 
     private let inbox: LoopInbox
+    private let callWatch: CallWatch
     private let table: ReadTable
     private let directory: CurrentDirectory
     private let performer: ActionPerformer
@@ -26,6 +27,7 @@ struct NodeLoop: Sendable {
 
     private var node: Node
     private var wallOffset: Duration
+    private var nextReadinessUpdate = Instant.origin
     private var timer: Timer?
     private var observers: [LoopInbox.Observer] = []
     private var callers: [WaiterID: LoopInbox.Caller] = [:]
@@ -34,6 +36,7 @@ struct NodeLoop: Sendable {
     init(
         node: Node,
         inbox: LoopInbox,
+        callWatch: CallWatch,
         table: ReadTable,
         directory: CurrentDirectory,
         performer: ActionPerformer,
@@ -44,6 +47,7 @@ struct NodeLoop: Sendable {
     ) {
         self.node = node
         self.inbox = inbox
+        self.callWatch = callWatch
         self.table = table
         self.directory = directory
         self.performer = performer
@@ -60,6 +64,9 @@ struct NodeLoop: Sendable {
             handle(.woke, in: &group)
             for await input in inbox.inputs {
                 detectClockJump(in: &group)
+                for event in callWatch.takeEvents() {
+                    handle(event, in: &group)
+                }
                 receive(input, in: &group)
             }
             group.cancelAll()
@@ -116,8 +123,12 @@ struct NodeLoop: Sendable {
         // call has fetched a new one yet, so permissions for one account never yield the other's token.
         if let nextDirectory {
             directory.replace(with: nextDirectory)
+            table.describe(nextDirectory)
         }
         mirrors.update(changedApps)
+        if now >= nextReadinessUpdate {
+            nextReadinessUpdate = now + table.updateReadiness(at: now)
+        }
 
         for action in actions {
             dispatch(action, decidedAt: now, in: &group)
@@ -128,7 +139,7 @@ struct NodeLoop: Sendable {
 
     private mutating func dispatch(_ action: Action, decidedAt now: Instant, in group: inout DiscardingTaskGroup) {
         switch action {
-        case .send, .call, .probe, .forward:
+        case .send, .call, .probe, .forward, .requestStatus, .checkWeChat, .checkAddress:
             group.addTask { [performer, reporter, clock, inbox] in
                 let event = await performer.perform(action, decidedAt: now)
                 let duration = clock.now - now

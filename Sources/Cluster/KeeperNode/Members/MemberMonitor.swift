@@ -1,11 +1,11 @@
 import Alarms
 import Basics
-import KeeperCore
+package import KeeperCore
 import KeeperStore
 import Synchronization
 import Threads
 
-/// Keeps this node's `Membership` in sync with the store and the disk, and raises its alarms.
+/// Keeps this node's `Membership` in sync with the store and the disk, gives the core the roster, and raises alarms.
 ///
 /// Changes are written with a compare-and-set, so only the first node to notice an event adds it to the history.
 final class MemberMonitor: Sendable {
@@ -18,7 +18,7 @@ final class MemberMonitor: Sendable {
 
     private let store: RosterStore
     private let table: ReadTable
-    private let peers: PeerClient
+    private let inbox: LoopInbox
     private let reporter: Reporter
     private let board: AlarmBoard
     private let processDetails: ProcessDetails
@@ -28,6 +28,9 @@ final class MemberMonitor: Sendable {
     private let membership: Mutex<Membership>
     /// The roster that was last saved on the disk.
     private let saved = Mutex<Roster?>(nil)
+    private let alarms = Mutex(MemberAlarms())
+    /// The roster that the core has.
+    private let published = Mutex<Roster?>(nil)
     private let unqueuedEvents = Mutex<[NodeName: Int]>([:])
     /// This queue is bounded by the server, which limits the number of concurrent operations.
     private let jobs = AsyncStream<Job>.makeStream()
@@ -35,7 +38,7 @@ final class MemberMonitor: Sendable {
     init(
         store: RosterStore,
         table: ReadTable,
-        peers: PeerClient,
+        inbox: LoopInbox,
         reporter: Reporter,
         board: AlarmBoard,
         processDetails: ProcessDetails,
@@ -43,28 +46,13 @@ final class MemberMonitor: Sendable {
     ) {
         self.store = store
         self.table = table
-        self.peers = peers
+        self.inbox = inbox
         self.reporter = reporter
         self.board = board
         self.processDetails = processDetails
         self.clock = clock
         membership = Mutex(Membership(roster: Self.decode(store.readFile()), storeOffset: clock.wallOffset))
-    }
-
-    var members: [MemberStatus] { current.members(table.node, at: clock.now) }
-    var removed: Set<NodeName> { current.roster.removed }
-
-    /// See `NodeAPI.runningPeers`.
-    var runningPeers: [Member] {
-        let node = table.node
-        let onlyInRoster = members.filter { $0.state == .up && !node.hasHeartbeat(from: $0.name) }
-        return node.peers + onlyInRoster.map(\.member)
-    }
-
-    /// See `NodeAPI.absentMembers`.
-    var absentMembers: [NodeName] {
-        let node = table.node
-        return members.filter { $0.state != .up || !node.hasHeartbeat(from: $0.name) }.map(\.name)
+        inbox.post(.event(.rosterChanged(current.roster, storeOffset: clock.wallOffset)))
     }
 
     /// Runs until the task is cancelled.
@@ -101,12 +89,8 @@ final class MemberMonitor: Sendable {
     /// See `NodeAPI.removeMember(_:isForced:for:)`.
     func remove(_ name: NodeName, isForced: Bool, for client: String) async throws(RemovalRejection) -> MemberStatus {
         await synchronize()
-        guard var target = members.first(where: { $0.name == name }) else { throw .unknown }
+        guard var target = table.node.view[name] else { throw .unknown }
         guard target.state != .up else { throw .running }
-        // A node that is cut off from Redis counts as lost, but may still be serving.
-        let isResponding = await peers.inventoryDigest(of: target.member) != nil
-        guard !isResponding else { throw .running }
-
         target.unqueuedEvents = unqueuedEvents.withLock { $0[name] } ?? target.unqueuedEvents
         guard target.unqueuedEvents == 0 || isForced else { throw .holdsEvents(count: target.unqueuedEvents) }
 
@@ -118,7 +102,7 @@ final class MemberMonitor: Sendable {
         }
         guard let result else { throw .storeFailed(.closed) }
         if case .failure(let error) = result { throw .storeFailed(error) }
-        guard removed.contains(name) else { throw .running }
+        guard current.roster.removed.contains(name) else { throw .running }
 
         await store.deleteHeartbeat(of: name)
         return target
@@ -187,7 +171,11 @@ final class MemberMonitor: Sendable {
 
     private func adopt(_ next: Membership, recording events: [HistoryEvent]) async {
         membership.withLock { $0 = next }
-        board.set(AlarmBoard.Alarms(shared: members.alarms), from: "members")
+        if next.roster != published.withLock({ $0 }) {
+            published.withLock { $0 = next.roster }
+            await inbox.send(.rosterChanged(next.roster, storeOffset: next.storeOffset))
+        }
+        board.set(alarms.withLock { $0.alarms(for: table.node, at: clock.now) }, from: "members")
         for event in events {
             reporter.auditAndRecord(HistoryEntry(event), at: clock.now + next.storeOffset)
         }
@@ -204,4 +192,14 @@ final class MemberMonitor: Sendable {
     private static func decode(_ json: [UInt8]) -> Roster {
         (try? JSON.decode(Roster.self, from: json)) ?? Roster()
     }
+}
+
+/// Why a member was not removed.
+package enum RemovalRejection: Error, Equatable {
+    case unknown
+    case running
+    /// It has the only copy of these events, and the removal was not forced.
+    case holdsEvents(count: Int)
+    /// After a timeout, the member may still have been removed.
+    case storeFailed(StoreError)
 }

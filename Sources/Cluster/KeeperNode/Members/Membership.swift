@@ -1,7 +1,7 @@
 import Basics
 import KeeperCore
 
-/// One node's view of the members: the shared `Roster`, and what the node concludes from the heartbeats.
+/// Keeps the shared `Roster` up to date: registers this process, and records crashes and missing heartbeats.
 struct Membership {
     /// After this much silence, we time the rest of `Schedule.missingAfter` on our own clock.
     ///
@@ -18,26 +18,16 @@ struct Membership {
 
     private var firstHeartbeatAt: Instant?
     private var silentSince: [Incarnation: Instant] = [:]
-    private var absentSince: [Incarnation: Instant] = [:]
 
     init(roster: Roster, storeOffset: Duration) {
         self.roster = roster
         self.storeOffset = storeOffset
     }
 
-    // MARK: Updating
-
     /// Brings the roster up to date, and returns the events for the history.
     mutating func observe(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
         firstHeartbeatAt = firstHeartbeatAt ?? node.confirmedAt
-        let events = register(node, at: now) + recordCrashes(node, at: now) + recordLosses(node, at: now)
-
-        let previous = absentSince
-        absentSince = [:]
-        for entry in roster.entries.values where entry.phase != .running {
-            absentSince[entry.incarnation] = previous[entry.incarnation] ?? now
-        }
-        return events
+        return register(node, at: now) + recordCrashes(node, at: now) + recordLosses(node, at: now)
     }
 
     private mutating func register(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
@@ -70,7 +60,7 @@ struct Membership {
 
     private mutating func recordCrashes(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
         var events: [HistoryEvent] = []
-        for member in node.members.filter(\.hasCrashed).map(\.member) {
+        for member in node.heartbeats.filter(\.hasCrashed).map(\.member) {
             let isNew = roster.recordExit(of: member.name, incarnation: member.incarnation, at: now + storeOffset)
             if isNew {
                 events.append(.nodeCrashed(member.name))
@@ -85,7 +75,7 @@ struct Membership {
         // A node with the wrong secret is never confirmed, and cannot read the heartbeats.
         guard node.isStoreReachable, node.confirmedAt != nil else { return [] }
 
-        let alive = node.members.filter { $0.silence < Self.suspectAfter }.map(\.member.name)
+        let alive = node.heartbeats.filter { $0.silence < Self.suspectAfter }.map(\.member.name)
         var events: [HistoryEvent] = []
         for (name, entry) in roster.entries where entry.phase == .running && !alive.contains(name) {
             let since = previous[entry.incarnation] ?? now - Self.suspectAfter
@@ -97,47 +87,5 @@ struct Membership {
             }
         }
         return events
-    }
-
-    // MARK: Reading
-
-    /// All members, sorted by name.
-    func members(_ node: NodeState, at now: Instant) -> [MemberStatus] {
-        var members: [NodeName: MemberStatus] = [:]
-        for (name, entry) in roster.entries where entry.phase != .removed {
-            members[name] = status(of: name, entry, at: now)
-        }
-
-        for seen in node.members + [SeenMember(node.me, silence: .zero)] {
-            let name = seen.member.name
-            // A node's first heartbeat may arrive before its entry does.
-            let hasJustStarted = !seen.isMissing && seen.member.incarnation != roster.entries[name]?.incarnation
-            guard members[name]?.state == .up || hasJustStarted || name == node.me.name else { continue }
-
-            var running = MemberStatus(seen.member, state: .up)
-            running.silence = seen.silence
-            running.crashAges = members[name]?.crashAges ?? []
-            members[name] = running
-        }
-        return members.values.sorted { $0.name < $1.name }
-    }
-
-    private func status(of name: NodeName, _ entry: Roster.Entry, at now: Instant) -> MemberStatus {
-        let time = now + storeOffset
-        var status = MemberStatus(
-            Member(name: name, incarnation: entry.incarnation, address: entry.address),
-            state: .up
-        )
-        status.member.version = entry.version
-        // An age is negative if the store's clock has gone back.
-        status.crashAges = entry.crashes.map { time - $0.noticedAt }.filter { !$0.isAbove(MemberStatus.crashWindow) }
-        guard entry.phase != .running else { return status }
-
-        status.state = entry.phase == .stopped ? .stopped : .lost
-        status.hasCrashed = entry.phase == .crashed
-        status.absence = now - absentSince[entry.incarnation, default: now]
-        status.silence = max(time - entry.changedAt, status.absence)
-        status.unqueuedEvents = entry.unqueuedEvents
-        return status
     }
 }

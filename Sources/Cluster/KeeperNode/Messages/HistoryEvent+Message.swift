@@ -40,7 +40,7 @@ extension HistoryEvent {
             Message(
                 code: "node-lost",
                 severity: .warning,
-                summary: Localized(en: "node \(node) stopped sending heartbeats", zh: "节点 \(node) 失联")
+                summary: Localized(en: "node \(node) stopped sending heartbeats", zh: "节点 \(node) 心跳中断")
             )
         case .nodeRemoved(let node, let client):
             Message(

@@ -17,6 +17,75 @@ extension Message {
         )
     }
 
+    static func nodeLacksRedis(_ node: NodeName) -> Message {
+        Message(
+            code: "node-cannot-reach-redis",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) is running, but its heartbeats are not reaching Redis reliably",
+                zh: "节点 \(node) 仍在运行，但心跳无法正常写入 Redis"
+            ),
+            advice: Localized(
+                en: "run `wxkeeper check --live` on that node, and compare its cluster.redis with the other nodes'",
+                zh: "请在该节点上运行 `wxkeeper check --live`，并确认它的 cluster.redis 与其他节点一致"
+            )
+        )
+    }
+
+    static func nodeCannotReachWeChat(_ node: NodeName, cause: Message?) -> Message {
+        Message(
+            code: "node-cannot-reach-wechat",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) fails its WeChat check\(optional: cause, prefix: ": ")",
+                zh: "节点 \(node) 未通过微信连通性检查\(optional: cause, prefix: "：")"
+            ),
+            advice: Localized(
+                en: "run `wxkeeper check --live` on that node",
+                zh: "请在该节点上运行 `wxkeeper check --live`"
+            )
+        )
+    }
+
+    static func nodeNotAllowed(_ node: NodeName, apps: [AppID]) -> Message {
+        Message(
+            code: "node-address-rejected",
+            severity: .warning,
+            summary: Localized(
+                en: "the IP address of node \(node) is not on the allow-list of \(list: apps)",
+                zh: "节点 \(node) 的出口 IP 不在 \(list: apps) 的白名单里"
+            ),
+            advice: Localized(
+                en: """
+                    add the address that `wxkeeper check --live` shows on that node. It then returns to service \
+                    within a minute
+                    """,
+                zh: "请在该节点上运行 `wxkeeper check --live` 查看出口 IP 并加入白名单，节点会在一分钟内自动恢复"
+            )
+        )
+    }
+
+    static func peerUnreachable(_ peer: Member, from node: NodeName, error: String) -> Message {
+        Message(
+            code: "peer-unreachable",
+            severity: .critical,
+            summary: Localized(
+                en: "node \(node) cannot reach node \(peer.name) at \(peer.address): \(error)",
+                zh: "节点 \(node) 连不上节点 \(peer.name)（\(peer.address)）：\(error)"
+            ),
+            advice: Localized(
+                en: """
+                    check the firewall, and node.advertise on \(peer.name). While \(peer.name) leads, \(node) cannot \
+                    forward reports of invalid tokens
+                    """,
+                zh: """
+                    请检查防火墙和 \(peer.name) 的 node.advertise。\
+                    \(peer.name) 担任 leader 期间，\(node) 无法转发 token 失效的上报
+                    """
+            )
+        )
+    }
+
     static func nodesCrashing(_ nodes: [NodeName], count: Int) -> Message {
         Message(
             code: "node-crashing",
@@ -38,6 +107,9 @@ extension Message {
 
 extension MemberStatus {
     fileprivate var whatHappened: Localized {
+        if state == .unknown {
+            return Localized(en: "node \(name) does not respond", zh: "节点 \(name) 没有响应")
+        }
         if state == .stopped {
             return Localized(en: "node \(name) stopped \(silence) ago", zh: "节点 \(name) 已停止 \(silence)")
         }

@@ -135,21 +135,6 @@ extension Message {
         )
     )
 
-    package static func nodeCannotReachWeChat(_ node: NodeName) -> Message {
-        Message(
-            code: "node-cannot-reach-wechat",
-            severity: .warning,
-            summary: Localized(
-                en: "node \(node) recently failed to reach WeChat, or its IP address was rejected",
-                zh: "节点 \(node) 刚才连不上微信，或出口 IP 被拒绝"
-            ),
-            advice: Localized(
-                en: "run `wxkeeper check --live` on that node",
-                zh: "请在该节点上运行 `wxkeeper check --live`"
-            )
-        )
-    }
-
     package static let shuttingDown = Message(
         code: "cause.leaving",
         severity: .info,

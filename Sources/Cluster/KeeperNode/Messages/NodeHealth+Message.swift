@@ -54,6 +54,16 @@ extension NodeHealth.ReasonNotReady {
                 summary: Localized(en: "no app has a valid token", zh: "所有应用都没有可用的 token"),
                 advice: Localized(en: "the console shows the reason for each app", zh: "具体原因见控制台")
             )
+        case .degraded:
+            Message(
+                code: "not-ready.degraded",
+                severity: .warning,
+                summary: Localized(
+                    en: "this node has a fault, and leaves its traffic to healthier nodes",
+                    zh: "本节点存在故障，流量已交给其他节点"
+                ),
+                advice: Localized(en: "the console shows the fault", zh: "具体故障见控制台")
+            )
         case .outOfSync:
             Message(
                 code: "not-ready.out-of-sync",

@@ -5,8 +5,8 @@ import Threads
 
 /// Detects differences between this node's app and client configuration and its peers'.
 ///
-/// Every heartbeat carries a digest. We ask a peer for its whole `Inventory` only if its digest differs from ours,
-/// because an inventory can have thirty thousand items. During a store outage, we have to ask for the digests too.
+/// Every status carries a digest. We ask a peer for its whole `Inventory` only if its digest differs from ours,
+/// because an inventory can have thirty thousand items.
 final class InventoryMonitor: Sendable {
     /// The input for our inventory.
     ///
@@ -36,13 +36,11 @@ final class InventoryMonitor: Sendable {
 
     private let source: Mutex<Source>
     private let peers: PeerClient
-    private let memberMonitor: MemberMonitor
     private let table: ReadTable
 
-    init(_ file: Directory, peers: PeerClient, memberMonitor: MemberMonitor, table: ReadTable) {
+    init(_ file: Directory, peers: PeerClient, table: ReadTable) {
         source = Mutex(Source(file))
         self.peers = peers
-        self.memberMonitor = memberMonitor
         self.table = table
     }
 
@@ -70,8 +68,8 @@ final class InventoryMonitor: Sendable {
 
         while await Task.pause(for: Self.period) {
             let node = table.node
-            let others = memberMonitor.runningPeers
-            findings = await compareAll(others, hasHeartbeats: !node.isStoreUnavailable, previous: findings)
+            let others = node.view.peers.map(\.member)
+            findings = await compareAll(others, previous: findings)
 
             let differences = others.flatMap { findings[$0.name]?.differences ?? [] }
             if differences != reported {
@@ -82,15 +80,11 @@ final class InventoryMonitor: Sendable {
     }
 
     /// Asks all peers concurrently, so that several unresponsive peers cost only one timeout.
-    private func compareAll(
-        _ others: [Member],
-        hasHeartbeats: Bool,
-        previous: [NodeName: Finding]
-    ) async -> [NodeName: Finding] {
+    private func compareAll(_ others: [Member], previous: [NodeName: Finding]) async -> [NodeName: Finding] {
         await withTaskGroup(of: Finding?.self) { group in
             for peer in others {
                 group.addTask {
-                    await self.compare(with: peer, hasHeartbeats: hasHeartbeats, previous: previous[peer.name])
+                    await self.compare(with: peer, previous: previous[peer.name])
                 }
             }
 
@@ -103,9 +97,8 @@ final class InventoryMonitor: Sendable {
     }
 
     /// Returns nil if the peer's digest equals ours or is unknown.
-    private func compare(with peer: Member, hasHeartbeats: Bool, previous: Finding?) async -> Finding? {
-        let theirDigest = hasHeartbeats ? peer.inventoryDigest : await peers.inventoryDigest(of: peer)
-        guard let theirDigest, theirDigest != digest else { return nil }
+    private func compare(with peer: Member, previous: Finding?) async -> Finding? {
+        guard let theirDigest = peer.inventoryDigest, theirDigest != digest else { return nil }
 
         if let previous, previous.ourDigest == digest, previous.theirDigest == theirDigest {
             return previous

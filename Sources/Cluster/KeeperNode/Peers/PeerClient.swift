@@ -10,6 +10,10 @@ import Storage
 ///
 /// `PeerRequest` describes how the messages are protected.
 struct PeerClient: Sendable {
+    private struct Failure: Error {
+        let reason: String
+    }
+
     /// A difference must appear in the console within ten seconds, even if its details are unknown.
     private static let inventoryTimeout = Duration.seconds(5)
     /// Allows one retry, because a node that rejects our timestamp replies with the time to use.
@@ -68,16 +72,17 @@ struct PeerClient: Sendable {
         return inventory
     }
 
-    /// Asks a node for the digest that its heartbeats would carry, and returns nil if it does not respond.
-    func inventoryDigest(of node: Member) async -> Fingerprint? {
-        let reply = try? await ask(.inventoryDigest, of: node, timeout: Schedule.responseWait)
-        guard case .inventoryDigest(let digest) = reply else { return nil }
-        return digest
-    }
-
-    /// Sends the cheapest request that has no effect, and ignores the reply.
-    func ping(_ node: Member) async throws(Message) {
-        _ = try await ask(.inventoryDigest, of: node, timeout: Schedule.responseWait)
+    /// Asks a node for its status.
+    ///
+    /// Like a forwarded report, this uses a new connection, so it fails whenever a report would.
+    func status(of node: Member) async -> StatusResponse {
+        do {
+            let reply = try await exchange(.status, with: node, timeout: Schedule.statusTimeout)
+            guard case .status(let status) = reply else { return .failed(Excerpt("unexpected response")) }
+            return .status(status)
+        } catch {
+            return .failed(Excerpt(error.reason))
+        }
     }
 
     /// Asks a node for its recent outcomes, and returns nil if it does not respond.
@@ -95,17 +100,11 @@ struct PeerClient: Sendable {
         return reply == .caughtUp(true)
     }
 
-    /// Whether nothing is listening on the node's address.
-    ///
-    /// Returns false if that is unknown, for example after a timeout or if there is no route to its host.
-    func isDown(_ node: Member, timeout: Duration) async -> Bool {
-        guard let url = try? HTTPURL(node.address + "/livez") else { return false }
-        do {
-            _ = try await controlTransport.send(CurlRequest(url, caFile: caFile), to: node, timeout: timeout)
-            return false
-        } catch {
-            return error.cause == .refused
-        }
+    /// Asks a node whether it accepts any key of this client, and returns nil if it does not respond.
+    func hasValidKey(of client: String, at node: Member, timeout: Duration) async -> Bool? {
+        let reply = try? await ask(.hasValidKey(client: client), of: node, timeout: timeout)
+        guard case .hasValidKey(let hasKey) = reply else { return nil }
+        return hasKey
     }
 
     private func ask(
@@ -113,6 +112,18 @@ struct PeerClient: Sendable {
         of node: Member,
         timeout: Duration
     ) async throws(Message) -> PeerRequest.Reply {
+        do {
+            return try await exchange(operation, with: node, timeout: timeout)
+        } catch {
+            throw .forwardFailed(to: node, error: error.reason)
+        }
+    }
+
+    private func exchange(
+        _ operation: PeerRequest.Operation,
+        with node: Member,
+        timeout: Duration
+    ) async throws(Failure) -> PeerRequest.Reply {
         var theirTime = clock.now
 
         for _ in 1...Self.maxAttempts {
@@ -129,18 +140,18 @@ struct PeerClient: Sendable {
                 let error =
                     response.status == 200
                     ? "the response is not encrypted with this node's cluster.secret" : "HTTP \(response.status)"
-                throw .forwardFailed(to: node, error: error)
+                throw Failure(reason: error)
             }
             switch reply {
-            case .response, .inventory, .inventoryDigest, .outcomes, .stepDown, .caughtUp: return reply
+            case .response, .inventory, .status, .outcomes, .stepDown, .caughtUp, .hasValidKey: return reply
             case .wrongTime(let correctTime): theirTime = correctTime
-            case .wrongRecipient: throw .forwardFailed(to: node, error: "another process is now using its address")
+            case .wrongRecipient: throw Failure(reason: "another process is now using its address")
             }
         }
-        throw .forwardFailed(to: node, error: "the node keeps rejecting the request's timestamp")
+        throw Failure(reason: "the node keeps rejecting the request's timestamp")
     }
 
-    private func post(_ request: PeerRequest, to node: Member, timeout: Duration) async throws(Message) -> CurlResponse
+    private func post(_ request: PeerRequest, to node: Member, timeout: Duration) async throws(Failure) -> CurlResponse
     {
         do {
             var post = CurlRequest(
@@ -153,7 +164,7 @@ struct PeerClient: Sendable {
             post.responseLimit = request.operation.maxReplyBytes
             return try await transport(for: request.operation).send(post, to: node, timeout: timeout)
         } catch {
-            throw .forwardFailed(to: node, error: "\(error)")
+            throw Failure(reason: "\(error)")
         }
     }
 

@@ -13,7 +13,7 @@ struct PeerRequest: Codable {
     enum Operation: Codable {
         case refresh(RefreshRequest)
         case inventory
-        case inventoryDigest
+        case status
         case outcomes
         /// An operator has asked the leader to step down.
         ///
@@ -21,11 +21,13 @@ struct PeerRequest: Codable {
         case stepDown(client: String)
         /// The sender has written this entry to the store, and is waiting for the recipient to apply it.
         case catchUp(RegistryEntry.Header)
+        /// The sender has revoked this client's keys, and asks whether the recipient's file gives it another.
+        case hasValidKey(client: String)
 
         /// Whether the sender only wants information, so that repeating the request is harmless.
         var isQuery: Bool {
             switch self {
-            case .inventory, .inventoryDigest, .outcomes: true
+            case .inventory, .status, .outcomes, .hasValidKey: true
             // A lookup can make the recipient call WeChat, but never in a way that replaces a token.
             case .refresh(let request): request.reason == .lookup
             case .stepDown, .catchUp: false
@@ -38,7 +40,7 @@ struct PeerRequest: Codable {
         var maxReplyBytes: Int {
             switch self {
             case .inventory, .outcomes: 16 << 20
-            case .refresh, .inventoryDigest, .stepDown, .catchUp: 1 << 20
+            case .refresh, .status, .stepDown, .catchUp, .hasValidKey: 1 << 20
             }
         }
     }
@@ -46,10 +48,11 @@ struct PeerRequest: Codable {
     enum Reply: Codable, Equatable {
         case response(RefreshResponse)
         case inventory(Inventory)
-        case inventoryDigest(Fingerprint)
+        case status(Member)
         case outcomes(OutcomeTable)
         case stepDown(StepDownOutcome)
         case caughtUp(Bool)
+        case hasValidKey(Bool)
         /// The request timestamp is too far from the recipient's clock.
         ///
         /// The sender should retry with `now`.

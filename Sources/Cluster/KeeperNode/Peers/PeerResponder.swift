@@ -1,5 +1,6 @@
 import Alarms
 import Basics
+import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 package import Logging
@@ -62,8 +63,11 @@ package final class PeerResponder: Sendable {
             return .response(await node.refresh(request, isForwarded: true))
         case .inventory:
             return .inventory(node.inventory)
-        case .inventoryDigest:
-            return .inventoryDigest(node.inventoryDigest)
+        case .status:
+            return .status(node.me)
+        case .hasValidKey(let client):
+            let keys = node.directory.value.client(id: client)?.keys ?? []
+            return .hasValidKey(keys.contains { $0.works(at: Date.now.unixSeconds) })
         case .outcomes:
             return .outcomes(node.outcomes.share())
         case .catchUp(let header):

@@ -92,7 +92,7 @@ package struct NodeMetrics: Sendable {
         case (.call(let call), .callCompleted(_, let outcome)):
             calls.record(duration)
             callResults[call.kind.label, default: LabeledCounter()].increment(CallResult(outcome))
-        case (.probe, .probeCompleted(_, let outcome)):
+        case (.probe, .probeCompleted(_, let outcome)), (.checkAddress, .addressChecked(_, let outcome)):
             calls.record(duration)
             callResults["probe", default: LabeledCounter()].increment(CallResult(outcome))
         case (.forward, .forwarded(_, let response)):

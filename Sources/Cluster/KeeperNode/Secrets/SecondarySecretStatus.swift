@@ -60,8 +60,8 @@ extension NodeAPI {
     package var secondarySecretStatus: SecondarySecretStatus? {
         let state = state
         return SecondarySecretStatus(
-            running: [me] + state.peers,
-            absent: absentMembers,
+            running: [me] + state.view.peers.map(\.member),
+            absent: state.view.members.filter { $0.state != .up }.map(\.name),
             isUpToDate: state.knowsMembers(at: now),
             unixSeconds: Date.now.unixSeconds
         )

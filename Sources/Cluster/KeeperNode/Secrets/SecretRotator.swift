@@ -110,13 +110,13 @@ package actor SecretRotator {
             let roundedUp = (expiry / step + 1) * step
             ledger.recordPasses([ledger.use.primary: roundedUp])
         }
-        for secrets in node.state.members.compactMap(\.member.secrets) {
+        for secrets in node.state.heartbeats.compactMap(\.member.secrets) {
             ledger.recordPasses(secrets.passExpiries)
         }
     }
 
     private var hasSecondaryWriter: Bool {
-        node.state.peers.contains { $0.secrets?.primary != ledger.use.primary }
+        node.view.peers.contains { $0.member.secrets?.primary != ledger.use.primary }
     }
 
     private var canSweep: Bool { node.state.knowsMembers(at: node.now) && !hasSecondaryWriter }
@@ -146,7 +146,7 @@ package actor SecretRotator {
 
         let state = node.state
         var problems: [Message] = []
-        let lacking = use.membersLackingPrimary(among: state.peers)
+        let lacking = use.membersLackingPrimary(among: state.view.peers.map(\.member))
         if !lacking.isEmpty {
             problems.append(.secretSwappedEarly(on: state.me.name, lacking: lacking))
         }

@@ -11,7 +11,7 @@ actor HealthCache {
     private static let ttlPerCredential = Duration.microseconds(25)
 
     private let node: any NodeAPI
-    private var latest: Response?
+    private var latest: (response: Response, health: NodeHealth)?
     private var validUntil = Instant.origin
 
     init(node: any NodeAPI) {
@@ -21,18 +21,27 @@ actor HealthCache {
     /// Returns the cached response if it was fresh when the request arrived.
     ///
     /// Requests that queued up while a response was being computed therefore share it.
-    func response(askedAt: Instant) -> Response {
+    func response(askedAt: Instant, isStrict: Bool) -> Response {
+        let current = current(askedAt: askedAt)
+        let passes = isStrict ? current.health.isStrictlyReady : current.health.isReady
+
+        var response = current.response
+        response.status = passes ? .ok : .serviceUnavailable
+        return response
+    }
+
+    private func current(askedAt: Instant) -> (response: Response, health: NodeHealth) {
         if let latest, askedAt < validUntil {
             return latest
         }
 
         let snapshot = node.snapshot
         let now = node.now
-        let document = HealthDocument(snapshot.health(at: now), isSingleNode: snapshot.isSingleNode)
-        let response = Response(json: document, status: document.ready ? .ok : .serviceUnavailable)
+        let health = snapshot.health(at: now)
+        let response = Response(json: HealthDocument(health, isSingleNode: snapshot.isSingleNode))
 
-        latest = response
+        latest = (response, health)
         validUntil = now + Self.minTTL + Self.ttlPerCredential * snapshot.credentials.count
-        return response
+        return (response, health)
     }
 }

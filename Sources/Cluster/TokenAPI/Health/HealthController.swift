@@ -28,8 +28,8 @@ struct HealthController: Sendable {
         return Response(json: ["leader": isLeader], status: isLeader ? .ok : .serviceUnavailable)
     }
 
-    /// `GET /readyz` and `GET /health`.
+    /// `GET /readyz` and `GET /health`, which with `?strict` also fail on any fault.
     func readiness(_ request: Request, context: RouteContext) async -> Response {
-        await cache.response(askedAt: node.now)
+        await cache.response(askedAt: node.now, isStrict: context.query.contains("strict"))
     }
 }

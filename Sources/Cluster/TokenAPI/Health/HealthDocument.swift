@@ -18,6 +18,7 @@ struct HealthDocument: Encodable {
     let leaseLeftMs: Int64?
     let ready: Bool
     let reasons: [String]
+    let faults: [NodeFault]
     let redis: RedisState
     let syncAgeMs: Int64?
     let stale: Bool
@@ -31,6 +32,7 @@ struct HealthDocument: Encodable {
         leaseLeftMs = health.leaseLeft?.milliseconds
         ready = health.isReady
         reasons = health.reasonsNotReady.map(\.rawValue)
+        faults = health.faults
         redis = RedisState(health, isSingleNode: isSingleNode)
         syncAgeMs = health.syncAge?.milliseconds
         stale = health.isStale

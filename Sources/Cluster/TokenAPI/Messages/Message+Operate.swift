@@ -37,15 +37,6 @@ extension Message {
         )
     }
 
-    static func cannotForward(from node: NodeName, cause: Message) -> Message {
-        Message(
-            code: "ping-failed",
-            severity: .info,
-            summary: Localized(en: "node \(node) cannot forward reports: \(cause)", zh: "节点 \(node) 无法转发上报：\(cause)"),
-            cause: cause
-        )
-    }
-
     package static let stepDownNoPeer = Message(
         code: "step-down.no-peer",
         severity: .info,

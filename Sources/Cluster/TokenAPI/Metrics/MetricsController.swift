@@ -55,7 +55,7 @@ package struct MetricsController: Sendable {
 
         var metrics = MetricsText(includesAllApps: scope == .all)
         metrics.addState(of: status)
-        metrics.addMembers(node.members)
+        metrics.addMembers(node.view.members)
         metrics.add(diagnosis.alarms)
         metrics.addSummary(of: status.credentials)
         metrics.addDetails(of: detailed, appName: directory.appName)

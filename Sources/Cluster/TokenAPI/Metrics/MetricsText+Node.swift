@@ -21,13 +21,16 @@ extension MetricsText {
         add("uptime_seconds", "Time since this node started.", status.uptime.inSeconds)
         add("sync_age_seconds", "Time since Redis last confirmed this node's data.", health.syncAge?.inSeconds)
         add("lease_ttl_seconds", "Time left on the leader's lease.", health.leaseLeft?.inSeconds)
+
+        let faults = NodeFault.allCases.map { Sample(["fault": $0.rawValue], health.faults.contains($0) ? 1 : 0) }
+        add("fault", "Whether this node has a fault.", samples: faults)
     }
 
     mutating func addMembers(_ members: [MemberStatus]) {
         let upFlags = members.map { Sample(["member": $0.name.rawValue], $0.state == .up ? 1 : 0) }
         let crashes = members.map { Sample(["member": $0.name.rawValue], $0.crashAges.count) }
         add("nodes", "Members that are up.", members.count { $0.state == .up })
-        add("member_up", "Whether a member is up, rather than stopped or lost.", samples: upFlags)
+        add("member_up", "Whether a member is up, rather than stopped, lost or unknown.", samples: upFlags)
         add("member_crashes", "A member's crashes in the last hour.", samples: crashes)
     }
 

@@ -33,7 +33,7 @@ struct StatusBuilder {
         self.language = language
         diagnosis = node.diagnosis
         me = node.me
-        members = node.members
+        members = diagnosis.snapshot.node.view.members
         registryState = node.registryState
         keyring = node.keyring
         rotation = node.secondarySecretStatus
@@ -69,6 +69,7 @@ struct StatusBuilder {
             leaseLeftMs: health.leaseLeft?.milliseconds,
             ready: health.isReady,
             reasons: health.reasonsNotReady.map(\.rawValue),
+            faults: health.faults,
             redis: RedisState(health, isSingleNode: snapshot.isSingleNode),
             syncAgeMs: health.syncAge?.milliseconds,
             stale: health.isStale,
@@ -113,8 +114,9 @@ struct StatusBuilder {
 
     private func peer(from seen: MemberStatus) -> StatusDocument.Peer {
         let member = seen.member
-        // While the store is unavailable, its entry for this node does not reflect reloads.
+        // The view has only the core's part of this node's own status.
         let details = member.incarnation == me.incarnation ? me : member
+        let leader = status.health.leader ?? snapshot.node.view.leaderNamedByPeers?.name
         let differences = snapshot.node.comparison.alarmsByPeer[member.name, default: []]
         return StatusDocument.Peer(
             name: member.name.rawValue,
@@ -123,9 +125,11 @@ struct StatusBuilder {
             crashed: seen.hasCrashed,
             crashes: seen.crashAges.count,
             unqueuedEvents: seen.unqueuedEvents,
-            leader: seen.state == .up && member.name == status.health.leader,
+            leader: seen.state == .up && member.name == leader,
             lastSeenMs: seen.silence.milliseconds,
-            wechat: member.reachesWeChat ? "healthy" : "unhealthy",
+            ready: details.isReady,
+            faults: details.faults,
+            unreachable: details.unreachablePeers,
             appsDiffer: differences.contains { $0.kind == .appsDiffer },
             clientsDiffer: differences.contains { $0.kind == .clientsDiffer },
             version: details.version,

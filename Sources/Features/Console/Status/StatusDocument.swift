@@ -22,13 +22,14 @@ package struct StatusDocument: Codable, Sendable {
     package var ready: Bool
     /// Why the node is not ready.
     package var reasons: [String]
+    package var faults: [NodeFault]
     package var redis: RedisState
     /// The time since the store last confirmed the node's state, or nil if it never has.
     package var syncAgeMs: Int64?
     package var stale: Bool
     /// The live nodes, including the responding node.
     package var nodes: [Peer]
-    /// The members that are stopped or lost.
+    /// The members that are stopped, lost or unknown.
     ///
     /// They stay listed until they are removed.
     package var nodesMissing: [Peer]
@@ -94,8 +95,11 @@ package struct StatusDocument: Codable, Sendable {
         package var unqueuedEvents: Int
         package var leader: Bool
         package var lastSeenMs: Int64
-        /// `unhealthy` if the node recently failed to reach WeChat, otherwise `healthy`.
-        package var wechat: String
+        /// Whether it passes `/readyz`.
+        package var ready: Bool
+        package var faults: [NodeFault]
+        /// The running nodes that it cannot reach.
+        package var unreachable: [NodeName]
         /// Whether this node and the responding node have different apps.
         package var appsDiffer: Bool
         /// Whether this node and the responding node have different clients.

@@ -13,7 +13,7 @@ package struct ClusterStatus: Decodable, Sendable {
 
     struct Peer: Decodable {
         var name: String
-        var wechat: String
+        var faults: [String]
         var version: String?
         var configuration: String?
     }
@@ -97,8 +97,11 @@ package struct ClusterStatus: Decodable, Sendable {
                 zh: "节点 \(node.name) 已离线，请重新启动；如已停用，请用 `wxkeeper node remove` 移除"
             )
         }
-        for node in nodes where node.wechat != "healthy" {
-            obstacles.append(Localized(en: "node \(node.name) cannot reach WeChat", zh: "节点 \(node.name) 连不上微信"))
+        for node in nodes where !node.faults.isEmpty {
+            let faults = node.faults.joined(separator: ", ")
+            obstacles.append(
+                Localized(en: "node \(node.name) is degraded: \(faults)", zh: "节点 \(node.name) 存在故障：\(faults)")
+            )
         }
         if hasDifferingNodes {
             obstacles.append(Localized(en: "the nodes' apps or clients differ", zh: "各节点的应用或客户端不一致"))

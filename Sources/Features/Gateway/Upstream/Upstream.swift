@@ -3,6 +3,7 @@ import HTTPServer
 import HTTPTypes
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import Localization
 import Logging
 import Synchronization
@@ -56,10 +57,15 @@ final class Upstream: Sendable {
             body = try body.withoutCredentials(knownTo: call.requester.directory)
         }
 
+        // An app's own server says nothing about this node's link to WeChat.
+        let watch = call.app?.baseURL == nil ? tokens.node.callWatch : nil
+        watch?.callBegan()
         do {
             let (response, rest) = try await transfer(call, upload, startingWith: body, token: token)
+            watch?.weChatResponded()
             return makeResponse(to: call, from: response, rest: rest, token: token)
         } catch {
+            watch?.callFailed()
             throw failure(of: call, after: error)
         }
     }
@@ -95,7 +101,7 @@ final class Upstream: Sendable {
         token: Token?
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
         let deadline = ContinuousClock.now + timeout + Self.maxTransferTime
-        return try await route.call(to: call.destination, before: deadline, isRelayed: true) { server in
+        return try await route.call(to: call.destination, before: deadline, accepts4xx: true) { server in
             var request = call.request(to: server, token: token, body: body)
             request.remainder = upload.remainder
             request.idleTimeout = timeout

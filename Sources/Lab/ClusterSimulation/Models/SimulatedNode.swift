@@ -17,6 +17,9 @@ final class SimulatedNode {
     var isolatedUntil = 0.0
     var redisUnreachableUntil = 0.0
     var peersUnreachableUntil = 0.0
+    /// Until these times, the node cannot connect to these peers, though they may still connect to it.
+    var blockedUntil: [NodeName: Double] = [:]
+    var diskFullUntil = 0.0
     /// Until this time, the node's commands run but their replies are lost.
     var dropsRepliesUntil = 0.0
     /// The error that keeps the node's calls from reaching WeChat, if any.
@@ -54,7 +57,7 @@ final class SimulatedNode {
     var now: Instant { .seconds((world.now - startedAt) * clockRate) }
     var isLeader: Bool { isRunning && core.state.isLeader(at: now) }
     var canReachRedis: Bool { world.now >= max(isolatedUntil, redisUnreachableUntil) }
-    var canReachPeers: Bool { world.now >= max(isolatedUntil, peersUnreachableUntil) }
+    private var canReachPeers: Bool { world.now >= max(isolatedUntil, peersUnreachableUntil) }
     var health: NodeHealth { snapshot.health(at: now) }
 
     /// Whether the node has fully recovered.
@@ -66,6 +69,10 @@ final class SimulatedNode {
         guard snapshot.credentials.values.allSatisfy(isNewest) else { return false }
         let health = health
         return health.isReady && !health.isStale && health.unhealthyAppCount == 0
+    }
+
+    func canConnect(to peer: SimulatedNode) -> Bool {
+        canReachPeers && peer.canReachPeers && world.now >= blockedUntil[peer.name, default: 0]
     }
 
     /// Returns what `GET /token` would return, or nil for an error.
@@ -101,7 +108,25 @@ final class SimulatedNode {
         wakeUp = .never
         core = Self.makeCore(name, credentials, schedule, seed: world.random.next())
         snapshot = core.snapshot
-        deliver(.woke, after: world.latency())
+        deliver(.rosterChanged(roster, storeOffset: .zero), after: world.latency())
+        checkDiskEverySecond()
+    }
+
+    /// The roster on the node's disk, which lists every node but none of their current processes.
+    private var roster: Roster {
+        var roster = Roster()
+        for node in world.nodes {
+            roster.register(Member(name: node.name, incarnation: 0, address: node.name.rawValue), as: .running, at: now)
+        }
+        return roster
+    }
+
+    private func checkDiskEverySecond() {
+        let isWritable = world.now >= diskFullUntil
+        if !isWritable || snapshot.node.wantsDiskCheck {
+            deliver(.diskChecked(isWritable: isWritable))
+        }
+        after(1, checkDiskEverySecond)
     }
 
     func kill() {
@@ -207,6 +232,9 @@ final class SimulatedNode {
 
     private func perform(_ action: Action) {
         switch action {
+        case .send(.tick(var tick)):
+            tick.member = addingReadiness(to: tick.member)
+            send(.tick(tick))
         case .send(let command):
             send(command)
         case .call(let call):
@@ -217,6 +245,12 @@ final class SimulatedNode {
             after(world.between(0.01, 0.2)) { self.make(probe) }
         case .forward(let forward):
             send(forward)
+        case .requestStatus(let member):
+            requestStatus(of: member)
+        case .checkWeChat:
+            checkWeChat()
+        case .checkAddress(let probe):
+            deliver(.addressChecked(probe.credentialID.app, outcome(of: probe)), after: world.between(0.01, 0.2))
         case .respond(let caller, let response):
             let receive = callers.removeValue(forKey: caller)
             world.expect(receive != nil, "\(name) responded to a caller twice")
@@ -271,8 +305,40 @@ final class SimulatedNode {
     }
 
     private func make(_ probe: Action.Probe) {
-        let outcome = weChatFailure.map(ProbeOutcome.inconclusive) ?? world.weChat.probe(probe.token, at: world.now)
-        deliver(.probeCompleted(probe.credentialID, outcome), after: world.latency())
+        deliver(.probeCompleted(probe.credentialID, outcome(of: probe)), after: world.latency())
+    }
+
+    private func outcome(of probe: Action.Probe) -> ProbeOutcome {
+        weChatFailure.map(ProbeOutcome.inconclusive) ?? world.weChat.probe(probe.token, at: world.now)
+    }
+
+    private func checkWeChat() {
+        if weChatFailure?.contact == .failed {
+            // The connection is either refused or dropped.
+            let delay = world.pick([world.latency(), Schedule.weChatCheckTimeout.inSeconds])
+            deliver(.weChatChecked(weChatFailure), after: delay)
+        } else {
+            deliver(.weChatChecked(nil), after: world.between(0.01, 0.2))
+        }
+    }
+
+    private func addingReadiness(to status: Member) -> Member {
+        var status = status
+        status.isReady = snapshot.reasonsNotReady(at: now).isEmpty
+        status.hasToken = snapshot.hasToken(at: now)
+        return status
+    }
+
+    private func requestStatus(of member: Member) {
+        let request = PendingRequest<StatusResponse>(from: self, within: Schedule.statusTimeout.inSeconds) { response in
+            .statusRequestEnded(member.name, response ?? .failed(Excerpt("timed out")))
+        }
+        guard let peer = world.nodes.first(where: { $0.name == member.name }), canConnect(to: peer) else { return }
+        guard !world.chance(world.lossRate) else { return }
+
+        peer.after(world.latency()) { [unowned world] in
+            request.complete(with: .status(peer.addingReadiness(to: peer.snapshot.node.me)), after: world.latency())
+        }
     }
 
     private func send(_ forward: Forward) {
@@ -284,7 +350,7 @@ final class SimulatedNode {
         let request = PendingRequest<RefreshResponse>(from: self, within: forward.timeout.inSeconds) { response in
             .forwarded(forward, response)
         }
-        guard canReachPeers, peer.canReachPeers else { return }
+        guard canConnect(to: peer) else { return }
 
         // A node rejects requests for its previous process, except lookups. See `PeerRequest.isAddressed(to:)`.
         let isSameProcess = peer.core.state.me.incarnation == forward.node.incarnation

@@ -202,11 +202,11 @@ struct ConnectionState {
 
     // MARK: The response
 
-    mutating func beginResponse(with head: inout HTTPResponseHead, isDraining: Bool) {
+    mutating func beginResponse(with head: inout HTTPResponseHead, isReady: Bool) {
         if phase == .readingBody {
             ignoreRemainingInput()
         }
-        if isQuiescing || isDraining {
+        if isQuiescing || !isReady {
             exchange.disableKeepAlive()
         }
         exchange.respond(with: &head)

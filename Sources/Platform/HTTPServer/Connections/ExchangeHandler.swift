@@ -34,8 +34,10 @@ final class ExchangeHandler: ChannelDuplexHandler {
         let standardHeaders: StandardHeaders
         /// Whether a target is one of our own paths, which never carry an upload for WeChat.
         let isOwnPath: @Sendable (_ target: String) -> Bool
-        /// Whether the node is about to stop, in which case callers should reconnect to another node.
-        let isDraining: @Sendable () -> Bool
+        /// Whether the node is ready.
+        ///
+        /// If not, keep-alive is off, so that callers reconnect to another node.
+        let isReady: @Sendable () -> Bool
         /// Counts TLS and HTTP errors.
         ///
         /// Nil on `node.public`, where scanners cause them all day.
@@ -172,7 +174,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         switch unwrapOutboundIn(data) {
         case .head(var head):
             settings.standardHeaders.add(to: &head.headers)
-            state.beginResponse(with: &head, isDraining: settings.isDraining())
+            state.beginResponse(with: &head, isReady: settings.isReady())
             context.write(wrapOutboundOut(.head(head)), promise: promise)
         case .body where state.sendsBody:
             context.write(data, promise: promise)

@@ -55,6 +55,11 @@ package struct RequestParameters: Sendable {
         pairs.first { $0.name.hasSameBytes(as: name) && !$0.value.isEmpty }?.value
     }
 
+    /// Whether the parameter is present, with or without a value.
+    package func contains(_ name: String) -> Bool {
+        pairs.contains { $0.name.hasSameBytes(as: name) }
+    }
+
     /// Like the subscript, but throws 400 if the value is missing or longer than `maxBytes`.
     package func require(_ name: String, maxBytes: Int) throws(APIError) -> String {
         guard let value = self[name], value.utf8.count <= maxBytes else {

@@ -644,7 +644,7 @@ def must_confirm_revoking_the_last_admin(operator):
 def sees_which_nodes_have_not_confirmed_a_revocation(operator):
     def fake_revocation(route):
         if route.request.method == "DELETE":
-            route.fulfill(json={"pending": ["slow"], "down": ["gone"]})
+            route.fulfill(json={"pending": ["slow"], "other_keys": ["odd"]})
         else:
             route.continue_()
 
@@ -653,7 +653,7 @@ def sees_which_nodes_have_not_confirmed_a_revocation(operator):
     operator.press("Revoke", "吊销")
     page.route("**/admin/clients/caller", fake_revocation)
     operator.submit()
-    operator.expect_text("dialog", re.compile("slow.*gone"))
+    operator.expect_text("dialog", re.compile("odd.*slow"))
     page.unroute("**/admin/clients/caller")
     operator.close_dialog()
 

@@ -11,7 +11,7 @@ import Testing
 @Suite struct ShutdownTests {
     @Test func `a draining node disables keep-alive`() async throws {
         try await TestServer.with { node in
-            node.fake.with { $0.snapshot.node.isDraining = true }
+            node.fake.with { $0.snapshot.node.me.isDraining = true }
             let reply = try await node.send(Requests.read)
             #expect(reply.header("Connection") == "close")
         }

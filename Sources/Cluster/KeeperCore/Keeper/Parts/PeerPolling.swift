@@ -1,12 +1,9 @@
 /// Decides when to ask another node for a credential that the store cannot provide.
 struct PeerPolling {
-    /// The end of the pause after our last request to another node.
-    ///
-    /// Requests to the last leader and lookups share this pause, so each kind also delays the other.
-    private(set) var notBefore = Instant.origin
-
     // MARK: Requests to the last leader
 
+    /// The end of the pause after our last request.
+    private var notBefore = Instant.origin
     /// When to try the last leader again after it was unable to fetch.
     ///
     /// That happens if it cannot reach WeChat or does not manage this account.
@@ -67,23 +64,13 @@ struct PeerPolling {
 
     // MARK: Round-robin lookups
 
-    /// The number of consecutive lookups that got no response.
-    private(set) var unansweredLookups = 0
+    private(set) var lastLookup: Instant?
     private var lookupCount = 0
 
     func nextPeer(among peers: [Member]) -> Member? { peers.isEmpty ? nil : peers[lookupCount % peers.count] }
 
-    mutating func lookupWasSent(nextAt time: Instant) {
+    mutating func lookupWasSent(at now: Instant) {
         lookupCount += 1
-        notBefore = time
-    }
-
-    mutating func lookupEnded(gotResponse: Bool) {
-        unansweredLookups = gotResponse ? 0 : unansweredLookups + 1
-    }
-
-    mutating func restartLookups(at time: Instant) {
-        unansweredLookups = 0
-        notBefore = time
+        lastLookup = now
     }
 }

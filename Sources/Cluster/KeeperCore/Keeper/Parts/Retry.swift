@@ -51,9 +51,6 @@ struct Retry {
 
     var isFailing: Bool { lastFailure != nil }
 
-    /// Whether the failure is a network problem that other nodes might not have.
-    var isWeChatUnreachable: Bool { lastFailure?.contact == .failed }
-
     // MARK: Our own calls
 
     mutating func callEnded(startedAt start: Instant) {

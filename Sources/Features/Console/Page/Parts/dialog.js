@@ -41,10 +41,9 @@ export function showOutcome(title, text, receipt) {
   actions.firstChild.focus();
 }
 
-export function pendingNotice({ pending = [], down = [] } = {}) {
-  const unconfirmed = [...pending, ...down];
-  const nodes = formatList(unconfirmed);
-  return unconfirmed.length > 0 && notice("warning", t(
+export function pendingNotice({ pending = [] } = {}) {
+  const nodes = formatList(pending);
+  return pending.length > 0 && notice("warning", t(
     `Not yet in effect on ${nodes}. A node applies the change as soon as it reaches Redis.`,
     `${nodes} 尚未生效，连上 Redis 后会自动同步。`,
   ));

@@ -5,7 +5,7 @@ import {
   showField, showForm, showOutcome, textField, textValue,
 } from "../Parts/dialog.js";
 import { element, patch } from "../Parts/dom.js";
-import { timeAgo } from "../Parts/format.js";
+import { formatList, timeAgo } from "../Parts/format.js";
 import { ownerOf } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
 import { allPermissions } from "../Parts/permissions.js";
@@ -236,14 +236,25 @@ export function showRotateKey(client) {
   });
 }
 
+function revocationText(client, { pending, other_keys: otherKeys }) {
+  if (otherKeys.length > 0) {
+    const nodes = formatList(otherKeys);
+    return t(
+      `The file on ${nodes} gives it another key, which still works. Run wxkeeper client revoke there too.`,
+      `${nodes} 的配置文件给它配了其他密钥，目前仍然有效，请到对应节点上执行 wxkeeper client revoke。`,
+    );
+  }
+  if (pending.length > 0) return t("Its keys may still work on some nodes.", "它的密钥在部分节点上可能仍然有效。");
+  return client.source === "file"
+    ? t("It stays listed until you remove it from the configuration file.", "从配置文件中删除之前，它仍会显示在列表里。")
+    : t("Its keys and passes are permanently revoked.", "该客户端的密钥和通行证已永久失效。");
+}
+
 export function showRevokeClient(client) {
   async function submit(values, isForced) {
     const receipt = await request("DELETE", adminPath("clients", client.id, isForced));
     location.hash = href("clients");
-    const text = client.source === "file"
-      ? t("It stays listed until you remove it from the configuration file.", "从配置文件中删除之前，它仍会显示在列表里。")
-      : t("Its keys and passes are permanently revoked.", "该客户端的密钥和通行证已永久失效。");
-    showOutcome(t(`Revoked ${client.id}`, `已吊销 ${client.id}`), text, receipt);
+    showOutcome(t(`Revoked ${client.id}`, `已吊销 ${client.id}`), revocationText(client, receipt), receipt);
   }
   const use = lastUse(client);
   showForm({

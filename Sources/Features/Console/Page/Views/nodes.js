@@ -2,7 +2,7 @@
 
 import { showForm, showOutcome } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { formatDuration, formatMessage, timeAgo } from "../Parts/format.js";
+import { formatDuration, formatList, formatMessage, timeAgo } from "../Parts/format.js";
 import { eventList, historyResource } from "../Parts/history.js";
 import { t } from "../Parts/language.js";
 import { canOperate } from "../Parts/permissions.js";
@@ -22,8 +22,49 @@ export function nodesView() {
   ];
 }
 
+/** The overview's first card: each node, whether it gets traffic, and what it cannot reach. */
+export function clusterCard() {
+  const title = status.cluster ? t("Cluster", "集群") : t("Single node", "单节点");
+  return card("cluster", title, null, table(members(), node => node.name, [
+    { title: t("Node", "节点"), cell: nodeNameCell, style: "wide" },
+    { title: t("Status", "状态"), cell: nodeBadge },
+    { title: t("Traffic", "流量"), cell: trafficCell },
+    { title: t("Faults", "故障"), cell: node => faultLines(node).map(line => element("div", line)) },
+  ]));
+}
+
+function members() {
+  return [...status.nodes, ...status.nodes_missing].sort((left, right) => left.name.localeCompare(right.name));
+}
+
+/** What a load balancer concludes from the node's health checks. */
+function trafficCell(node) {
+  if (node.state === "unknown") return t("Unknown", "未知");
+  if (!node.ready) return t("Out of service", "已摘除");
+
+  const hasHealthyNode = status.nodes.some(other => other.ready && other.faults.length === 0);
+  if (node.faults.length === 0 || !hasHealthyNode) return t("In service", "正常接收");
+  return [t("Standby", "备用"), small(t("Passes /readyz, fails ?strict", "/readyz 通过，?strict 不通过"))];
+}
+
+function faultLines(node) {
+  if (node.state !== "up") return ["–"];
+  const texts = {
+    redis: t("Cannot reach Redis", "连不上 Redis"),
+    wechat: t("Cannot reach WeChat", "连不上微信"),
+    address: t("IP address not on the allow-list", "出口 IP 不在白名单"),
+    disk: t("Cannot write to disk", "磁盘无法写入"),
+  };
+  const lines = node.faults.map(fault => texts[fault]);
+  if (node.unreachable.length > 0) {
+    const peers = formatList(node.unreachable);
+    lines.push(t(`Cannot reach ${peers}`, `连不上节点 ${peers}`));
+  }
+  return lines.length > 0 ? lines : [t("None", "无")];
+}
+
 function nodeTable() {
-  return table([...status.nodes_missing, ...status.nodes], node => node.name, [
+  return table(members(), node => node.name, [
     { title: t("Node", "节点"), cell: nodeNameCell, style: "wide" },
     { title: t("Status", "状态"), cell: statusCell },
     { title: t("Version", "版本"), cell: node => node.version ?? "–" },
@@ -42,6 +83,7 @@ function statusCell(node) {
   const { crashes, unqueued_events: events } = node;
   return [
     nodeBadge(node),
+    node.faults.length > 0 && faultLines(node).map(line => small(line)),
     crashes > 0 && small(t(`Crashes in the last hour: ${crashes}`, `一小时内崩溃 ${crashes} 次`)),
     events > 0 && small(t(`Events only on its disk: ${events}`, `${events} 个事件只保存在该节点上`)),
   ];
@@ -52,15 +94,15 @@ function removeButton(node) {
 }
 
 function nodeBadge(node) {
-  if (status.stale && node.name !== status.node.name) return badge("", t("Unknown", "未知"));
+  if (node.state === "unknown") return badge("", t("Unknown", "未知"));
   const downtime = formatDuration(node.last_seen_ms / 1000);
   if (node.state === "stopped") return badge("warning", t(`Stopped ${downtime} ago`, `已停止 ${downtime}`));
   if (node.crashed) return badge("critical", t(`Crashed ${downtime} ago`, `${downtime}前崩溃`));
   if (node.state === "lost") return badge("critical", t(`Lost ${downtime} ago`, `已失联 ${downtime}`));
-  if (node.wechat === "unhealthy") return badge("warning", t("WeChat calls failing", "调用微信失败"));
+  if (node.faults.length > 0) return badge("warning", t("Degraded", "部分故障"));
   if (node.clients_differ) return badge("warning", t("Clients differ", "客户端配置不一致"));
   if (node.apps_differ) return badge("warning", t("Apps differ", "应用配置不一致"));
-  return badge("healthy", t("Online", "在线"));
+  return badge("healthy", t("Up", "在线"));
 }
 
 function rotationCard({ needed, summary, needs, advice }) {

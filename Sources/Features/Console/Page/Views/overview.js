@@ -1,4 +1,4 @@
-// The default view: a summary of the last 24 hours.
+// The default view: the cluster, and a summary of the last 24 hours.
 
 import { chartLegend, hourlyChart } from "../Parts/chart.js";
 import { element, isAbsent } from "../Parts/dom.js";
@@ -12,6 +12,7 @@ import {
   failedCallsLink, isRead, pathCell, USAGE_MAX_AGE_MS, usageAppCell, usageClientCell, usageKey,
 } from "../Parts/usage.js";
 import { card, empty, loaded, small, sum, table, viewHeader } from "../Parts/widgets.js";
+import { clusterCard } from "./nodes.js";
 
 export function overviewView() {
   const today = resource("today", withQuery("usage", { day: beijingDay(), limit: 500 }), USAGE_MAX_AGE_MS);
@@ -22,7 +23,8 @@ export function overviewView() {
   const changes = loaded(events, data => eventList(data.changes ?? [], 5));
   return [
     viewHeader(t("Overview", "概览")),
-    element("div.tiles", tokenTile(), nodesTile(), trafficTiles(traffic.data)),
+    clusterCard(),
+    element("div.tiles", tokenTile(), trafficTiles(traffic.data)),
     card("chart", chartTitle, chartLegend(), loaded(traffic, hourlyChart)),
     card("busiest", t("Busiest callers today", "今日调用排行"), null, loaded(today, busiestCallers)),
     element(
@@ -63,15 +65,6 @@ function tokenTile() {
     : t("All tokens are healthy", "所有 token 均正常");
   if (!left) return tile(href("apps"), title, t("No token", "无 token"), note, "critical");
   return tile(href("apps"), title, formatDuration(left), note);
-}
-
-function nodesTile() {
-  const online = status.nodes.length;
-  const missing = status.nodes_missing.length;
-  const value = status.stale ? "–" : `${online} / ${online + missing}`;
-  const leader = t(`Leader: ${status.leader}`, `leader：${status.leader}`);
-  const note = status.leader ? leader : t("No known leader", "leader 未知");
-  return tile(href("nodes"), t("Nodes online", "在线节点"), value, note, missing ? "warning" : "");
 }
 
 function trafficTiles(hours) {

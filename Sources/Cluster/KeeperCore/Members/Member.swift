@@ -1,9 +1,9 @@
 /// A random, nonzero number that identifies one run of a node's process.
 package typealias Incarnation = UInt64
 
-/// What a node tells the other nodes about itself.
+/// A node's *status*: what it tells the other nodes about itself.
 ///
-/// It is encrypted in the store.
+/// It travels encrypted, in the node's heartbeat and in its responses to status requests.
 ///
 /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Member: Hashable, Codable, Sendable {
@@ -24,8 +24,6 @@ package struct Member: Hashable, Codable, Sendable {
     package var secrets: SecretUse?
     /// Whether the node serves a provisional credential, which is not in the store (see `Duty`).
     var hasProvisional = false
-    /// False for a while after the node failed to reach WeChat, or WeChat rejected its IP address.
-    package var reachesWeChat = true
     /// The node's non-core alarms, shared so that every console can show them.
     ///
     /// The shell encodes them, and the core passes them on unchanged.
@@ -34,6 +32,30 @@ package struct Member: Hashable, Codable, Sendable {
     ///
     /// It is coarse so that one encrypted value can be reused for many ticks.
     var tickedAt = Instant.origin
+
+    // The node's health.
+    package var isDraining = false
+    /// Whether it passes `/readyz`, set by the shell.
+    package var isReady = false
+    /// Whether it has a valid token for any app, set by the shell.
+    package var hasToken = false
+    /// The node whose lease it has seen, unless that has expired.
+    var leader: NodeName?
+    package var faults: [NodeFault] = []
+    /// The checks that it has just passed or last failed.
+    ///
+    /// See `HealthCheck`.
+    var passingChecks: [NodeFault] = []
+    var failingChecks: [NodeFault] = []
+    /// The apps for which WeChat accepted or rejected its address in a check.
+    ///
+    /// See `AddressChecks`.
+    var acceptedApps: [AppID] = []
+    package var rejectedApps: [AppID] = []
+    /// True for a while after WeChat rejected its address in a fetch.
+    var wasFetchRejected = false
+    /// The peers that send heartbeats, but do not respond to it.
+    package var unreachablePeers: [NodeName] = []
 
     // These are for display only, and are set by the shell.
 
@@ -52,6 +74,21 @@ package struct Member: Hashable, Codable, Sendable {
         self.incarnation = incarnation
         self.address = address
     }
+}
+
+extension Member {
+    /// How likely a node is to get a token from WeChat, from worst to best.
+    enum Fitness: Comparable {
+        case degraded, recentlyRejected, fit
+    }
+
+    var fitness: Fitness {
+        if faults.contains(.wechat) || faults.contains(.address) { return .degraded }
+        return wasFetchRejected ? .recentlyRejected : .fit
+    }
+
+    /// Whether its last tick succeeded.
+    var hasStore: Bool { passingChecks.contains(.redis) }
 }
 
 /// An entry in the store's list of nodes.

@@ -1,4 +1,4 @@
-import KeeperCore
+import Basics
 
 /// Every node that has been a member, and how its last run ended.
 ///
@@ -6,23 +6,23 @@ import KeeperCore
 /// an empty Redis nor an outdated node changes the result. All times are on the store's clock.
 ///
 /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
-struct Roster: Equatable, Codable {
+package struct Roster: Equatable, Codable, Sendable {
     /// What is known about a run.
     ///
     /// Within a generation, a later case overrides an earlier one.
-    enum Phase: Int, Codable {
+    package enum Phase: Int, Codable, Sendable {
         case running, lost, crashed, stopped, removed
 
-        var hasEnded: Bool { self != .running && self != .lost }
+        package var hasEnded: Bool { self != .running && self != .lost }
     }
 
-    struct Entry: Equatable, Codable {
-        let incarnation: Incarnation
-        let address: String
+    package struct Entry: Equatable, Codable, Sendable {
+        package let incarnation: Incarnation
+        package let address: String
         let version: String?
         /// Only the node itself increments this, so it can correct whatever other nodes have concluded about it.
         let generation: Int
-        var phase: Phase
+        package var phase: Phase
         var changedAt: Instant
         /// Oldest first.
         var crashes: [Crash]
@@ -33,6 +33,12 @@ struct Roster: Equatable, Codable {
 
         /// Decides which of two entries for the same node is newer.
         fileprivate var rank: (Int, Incarnation, Int, Int) { (generation, incarnation, phase.rawValue, revision) }
+
+        /// See `MemberStatus.crashAges`.
+        func crashAges(at time: Instant) -> [Duration] {
+            // An age is negative if the store's clock has gone back.
+            crashes.map { time - $0.noticedAt }.filter { !$0.isAbove(MemberStatus.crashWindow) }
+        }
     }
 
     struct Crash: Equatable, Codable {
@@ -44,20 +50,33 @@ struct Roster: Equatable, Codable {
     static let maxEntries = 128
     private static let maxCrashesPerNode = 20
 
-    private(set) var entries: [NodeName: Entry] = [:]
+    package private(set) var entries: [NodeName: Entry] = [:]
 
-    var removed: Set<NodeName> { Set(entries.filter { $0.value.phase == .removed }.keys) }
+    package init() {}
 
-    func contains(_ process: Member) -> Bool { entries[process.name]?.incarnation == process.incarnation }
+    package var removed: Set<NodeName> { Set(entries.filter { $0.value.phase == .removed }.keys) }
+
+    package func contains(_ process: Member) -> Bool { entries[process.name]?.incarnation == process.incarnation }
+
+    /// Whether this process is known to have stopped or crashed.
+    func hasEnded(_ process: Member) -> Bool { contains(process) && entries[process.name]?.phase.hasEnded == true }
+
+    /// The identity and the version of a node's last process.
+    func member(_ name: NodeName) -> Member? {
+        guard let entry = entries[name] else { return nil }
+        var member = Member(name: name, incarnation: entry.incarnation, address: entry.address)
+        member.version = entry.version
+        return member
+    }
 
     /// Takes the newer entry for each node, and the other copy's entry in a tie.
-    mutating func merge(_ other: Roster) {
+    package mutating func merge(_ other: Roster) {
         entries.merge(other.entries) { ours, theirs in ours.rank > theirs.rank ? ours : theirs }
         trim()
     }
 
     /// Records that this process is running or has stopped.
-    mutating func register(_ me: Member, as phase: Phase, at time: Instant) {
+    package mutating func register(_ me: Member, as phase: Phase, at time: Instant) {
         let previous = entries[me.name]
         if let previous, previous.incarnation == me.incarnation {
             let isRemovedWhileStopping = phase == .stopped && previous.phase == .removed
@@ -77,7 +96,7 @@ struct Roster: Equatable, Codable {
     }
 
     /// Records that a process is gone, and returns whether that is a newly discovered crash.
-    mutating func recordExit(of name: NodeName, incarnation: Incarnation, at time: Instant) -> Bool {
+    package mutating func recordExit(of name: NodeName, incarnation: Incarnation, at time: Instant) -> Bool {
         guard var entry = entries[name], entry.incarnation == incarnation, !entry.phase.hasEnded else { return false }
         entry.phase = .crashed
         entry.changedAt = time
@@ -87,20 +106,20 @@ struct Roster: Equatable, Codable {
         return true
     }
 
-    mutating func recordLoss(of name: NodeName, lastSeenAt time: Instant) {
+    package mutating func recordLoss(of name: NodeName, lastSeenAt time: Instant) {
         entries[name]?.phase = .lost
         entries[name]?.changedAt = time
     }
 
     /// Updates the count of an absent member.
-    mutating func recordUnqueuedEvents(_ count: Int, of name: NodeName) {
+    package mutating func recordUnqueuedEvents(_ count: Int, of name: NodeName) {
         guard let entry = entries[name], entry.phase != .running, entry.unqueuedEvents != count else { return }
         entries[name]?.unqueuedEvents = count
         entries[name]?.revision += 1
     }
 
     /// Removes a member, or returns false if it is running.
-    mutating func remove(_ name: NodeName, at time: Instant) -> Bool {
+    package mutating func remove(_ name: NodeName, at time: Instant) -> Bool {
         guard var entry = entries[name], entry.phase != .running else { return false }
         entry.phase = .removed
         entry.changedAt = max(entry.changedAt, time)

@@ -1,13 +1,14 @@
-package import KeeperCore
-
 /// A node that belongs to the cluster, whether or not it is running.
 package struct MemberStatus: Equatable, Sendable {
     package enum State: String, Codable, Sendable {
+        /// It sends heartbeats, or responds to this node.
         case up
-        /// It shut down gracefully.
+        /// It shut down gracefully, or is doing so.
         case stopped
-        /// It has crashed, is hung or cannot reach Redis.
+        /// It has crashed, is hung, or is cut off from both Redis and this node.
         case lost
+        /// It does not respond, and Redis cannot say whether it is running.
+        case unknown
     }
 
     /// How long a crash is counted.
@@ -16,14 +17,16 @@ package struct MemberStatus: Equatable, Sendable {
     /// For an absent node, only the name, the incarnation, the address and the version may be known.
     package var member: Member
     package var state: State
+    /// Whether the store has a recent heartbeat from it, which is always false during a store outage.
+    package var hasHeartbeat = false
+    /// Whether it responded to this node's last status request.
+    package var isResponding = false
+    /// Why this node's requests to it keep failing, although it sends heartbeats.
+    package var requestError: Excerpt?
     /// Whether a lost node is known to have crashed.
     package var hasCrashed = false
-    /// The time since it was last seen, on the store's clock.
+    /// The time since it was last seen.
     package var silence = Duration.zero
-    /// How long this process has seen it absent.
-    ///
-    /// Alarms use this rather than `silence`, which grows when the store's clock jumps.
-    package var absence = Duration.zero
     /// The time since each of its crashes in the last hour.
     package var crashAges: [Duration] = []
     /// The number of callback events that exist only on an absent node's disk.
@@ -35,14 +38,4 @@ package struct MemberStatus: Equatable, Sendable {
     }
 
     package var name: NodeName { member.name }
-}
-
-/// Why a member was not removed.
-package enum RemovalRejection: Error, Equatable {
-    case unknown
-    case running
-    /// It has the only copy of these events, and the removal was not forced.
-    case holdsEvents(count: Int)
-    /// After a timeout, the member may still have been removed.
-    case storeFailed(StoreError)
 }

@@ -1,0 +1,41 @@
+/// Who is up, as one node sees it.
+///
+/// `MemberTracker` derives it from the roster, the heartbeats and the members' responses. Two nodes may have different
+/// views, so the rules of `CallGuard` never depend on it.
+package struct ClusterView: Sendable {
+    /// Every node that has joined and has not been removed, sorted by name and including this one.
+    package let members: [MemberStatus]
+    /// The other members that are up.
+    package let peers: [MemberStatus]
+    /// The nodes that were removed and have not started since.
+    package let removed: Set<NodeName>
+
+    package init(of me: NodeName, members: [MemberStatus], removed: Set<NodeName> = []) {
+        self.members = members
+        self.removed = removed
+        peers = members.filter { $0.state == .up && $0.name != me }
+    }
+
+    package subscript(name: NodeName) -> MemberStatus? { members.first { $0.name == name } }
+
+    /// The members that may have missed a change, because they are not known to be using the store.
+    package var withoutHeartbeat: [NodeName] { members.filter { $0.state != .up || !$0.hasHeartbeat }.map(\.name) }
+
+    /// The leader according to the peers, for a node that cannot read the lease itself.
+    package var leaderNamedByPeers: Member? {
+        let name = peers.first { $0.member.hasStore }?.member.leader
+        return name.flatMap { self[$0]?.member }
+    }
+
+    /// The peers that could take the lease.
+    var candidates: [Member] { peers.filter(\.hasHeartbeat).map(\.member) }
+
+    /// The peers to ask for a credential.
+    ///
+    /// If some can read the store, the others are left out, because they have nothing newer.
+    var lookupTargets: [Member] {
+        let responding = peers.filter(\.isResponding).map(\.member)
+        let withStore = responding.filter(\.hasStore)
+        return withStore.isEmpty ? responding : withStore
+    }
+}

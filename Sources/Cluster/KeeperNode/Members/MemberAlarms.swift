@@ -1,0 +1,85 @@
+import Alarms
+import Basics
+import KeeperCore
+import Localization
+import WeChatAPI
+
+/// Derives alarms from the view: members that are absent or keep crashing, and this node's broken links.
+///
+/// The `disk` fault has its alarm in `Callbacks`, and the `redis` fault in the core.
+struct MemberAlarms {
+    /// With the webhook's usual delay this makes five minutes, enough to upgrade a node or to reboot its machine.
+    private static let allowedAbsence = Duration.seconds(240)
+    private static let maxAbsenceAlarms = 10
+
+    private static let crashesForAlarm = 3
+    /// The alarm about crashes ends this long after the last one.
+    private static let recoveryTime = Duration.seconds(600)
+    /// The crash counts at which the alarm is sent at once, because the leader may never survive the usual delay.
+    ///
+    /// A new process does not know what has been sent, so doing this for every count would flood the webhook.
+    private static let urgentCrashCounts: Set = [3, 4, 8, 16]
+
+    /// Timed by this process, because `MemberStatus.silence` grows when the store's clock jumps.
+    private var absentSince: [Incarnation: Instant] = [:]
+
+    mutating func alarms(for node: NodeState, at now: Instant) -> AlarmBoard.Alarms {
+        let shared = Self.crashAlarms(node.view.members) + absenceAlarms(node, at: now)
+        return AlarmBoard.Alarms(own: Self.linkAlarms(node), shared: shared)
+    }
+
+    /// Counts the crashes of all nodes together, because a fault in the leader's work moves with the lease.
+    static func crashAlarms(_ members: [MemberStatus]) -> [Alarm] {
+        let ages = members.flatMap(\.crashAges)
+        let isOngoing = ages.contains { !$0.isAbove(recoveryTime) }
+        guard ages.count >= crashesForAlarm, isOngoing else { return [] }
+
+        let nodes = members.filter { !$0.crashAges.isEmpty }.map(\.name)
+        return [Alarm(.nodesCrashing(nodes, count: ages.count), isUrgent: urgentCrashCounts.contains(ages.count))]
+    }
+
+    /// The alarms about members that are not up, or are up but absent from the store.
+    private mutating func absenceAlarms(_ node: NodeState, at now: Instant) -> [Alarm] {
+        let members = node.view.members
+        let upCount = members.count { $0.state == .up }
+        let previous = absentSince
+        absentSince = [:]
+
+        var alarms: [Alarm] = []
+        for status in members.sorted(by: { $0.silence > $1.silence }) {
+            let lacksStore = !status.hasHeartbeat || status.member.faults.contains(.redis)
+            let message: Message
+            if status.state != .up {
+                message = .nodeMissing(status, upCount: upCount, of: members.count)
+            } else if lacksStore, !node.isStoreUnavailable {
+                message = .nodeLacksRedis(status.name)
+            } else {
+                continue
+            }
+
+            let since = previous[status.member.incarnation] ?? now
+            absentSince[status.member.incarnation] = since
+            var alarm = Alarm(message, name: status.name.rawValue)
+            alarm.isConsoleOnly = now - since < Self.allowedAbsence
+            alarms.append(alarm)
+        }
+        return Array(alarms.prefix(Self.maxAbsenceAlarms))
+    }
+
+    private static func linkAlarms(_ node: NodeState) -> [Alarm] {
+        let me = node.me
+        var alarms: [Alarm] = []
+        if me.faults.contains(.wechat) {
+            alarms.append(Alarm(.nodeCannotReachWeChat(me.name, cause: node.weChatFailure?.message)))
+        }
+        if me.faults.contains(.address) {
+            alarms.append(Alarm(.nodeNotAllowed(me.name, apps: me.rejectedApps)))
+        }
+        for peer in node.view.peers {
+            guard let error = peer.requestError else { continue }
+            let message = Message.peerUnreachable(peer.member, from: me.name, error: error.text)
+            alarms.append(Alarm(message, name: peer.name.rawValue))
+        }
+        return alarms
+    }
+}
