@@ -20,12 +20,7 @@ package struct CallbackService: Service {
     package init(broker: EventBroker, node: any NodeAPI, resources: ServerResources, logger: Logger) {
         self.broker = broker
         self.node = node
-        receiver = CallbackReceiver(
-            broker: broker,
-            budget: resources.budget,
-            log: resources.log,
-            outcomes: node.outcomes
-        )
+        receiver = CallbackReceiver(broker: broker, node: node, budget: resources.budget, log: resources.log)
 
         let pushes = CallbackController(receiver: receiver)
         let events = EventsController(broker: broker, node: node, budget: resources.budget)

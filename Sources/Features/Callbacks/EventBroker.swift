@@ -47,7 +47,8 @@ package final class EventBroker: Sendable {
         case accepted(PassiveReply)
         case duplicate
         case reusedSignature
-        /// The push could not be stored, or its `replies: only` subscriber failed.
+        case diskFailed
+        /// The `replies: only` subscriber failed.
         case unanswered
     }
 
@@ -207,7 +208,7 @@ package final class EventBroker: Sendable {
         let request = ReplyRequest(push: push, arrival: arrival, slot: slot)
         switch PushDecision(for: push, storedAs: await store.store(arrival)) {
         case .noResponse:
-            return .unanswered
+            return .diskFailed
         case .reusedSignature:
             return .reusedSignature
         case .duplicate:
@@ -415,9 +416,10 @@ package final class EventBroker: Sendable {
             if directory.value.subscribers.isEmpty {
                 hasTested = false
                 store.setDiskError(nil)
-            } else if !hasTested || store.diskError != nil {
+                host.recordDiskCheck(isWritable: true)
+            } else if !hasTested || store.diskError != nil || host.state.wantsDiskCheck {
                 hasTested = true
-                _ = await store.testDisk()
+                host.recordDiskCheck(isWritable: await store.testDisk())
             }
         } while await Task.pause(for: Self.roundPeriod)
     }

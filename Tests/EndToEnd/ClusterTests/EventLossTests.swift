@@ -141,6 +141,34 @@ import WeChatSimulator
             try await fixture.expectDelivery(messages)
 
             #expect(try await fixture.push(SimulatedPusher.text("one more")) == .success)
+            // With so little room the fault stays, or it would come and go with every few pushes.
+            try await fixture.expectDelivery([SimulatedPusher.text("one more")])
+            #expect(try await fixture.cluster.front.get("/health").text.contains(#""faults":["disk"]"#))
+        }
+    }
+
+    @Test func aNodeThatCannotWriteIsDegradedAndLeavesItsPushesToAPeer() async throws {
+        try await CallbackFixture.with(nodes: 2, plan: { $0.balancers = [.haproxy] }) { fixture in
+            let cluster = fixture.cluster
+            let node = cluster.nodes[0]
+            let folder = "\(cluster.sandbox.path)/state-a"
+            try await cluster.waitForHeartbeats()
+            try await fixture.pushMany(1)
+            try await ProcessResult(running: "mv", [folder, folder + ".moved"]).checked()
+            try cluster.sandbox.write("not a directory", to: "state-a")
+
+            // The node finds the fault only when a push reaches it, and that push must succeed too.
+            let pusher = SimulatedPusher(url: "\(cluster.publicFront.url)/callback/\(stable)", keys: fixture.keys)
+            try await eventually("the node is degraded", every: .milliseconds(100)) {
+                let outcome = try await pusher.push(SimulatedPusher.text("hello"), .init { $0.timeout = .seconds(30) })
+                try #require(outcome == .success)
+                return try await node.http.get("/health").text.contains(#""faults":["disk"]"#)
+            }
+            try await eventually(node.http, shows: "cannot store events on its disk")
+
+            try await ProcessResult(running: "rm", [folder]).checked()
+            try await ProcessResult(running: "mv", [folder + ".moved", folder]).checked()
+            try await eventually(node.http, shows: #""faults":[]"#, at: "/health")
         }
     }
 

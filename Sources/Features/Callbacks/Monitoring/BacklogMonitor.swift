@@ -133,6 +133,7 @@ final class BacklogMonitor: Sendable {
     private func exchangeReports() async {
         let time = state.withLock { $0.expiryClock.time(given: .now, at: .now) }
         await readOutbox(at: time)
+        let diskError = store.diskError
         let (own, summary) = state.withLock { ($0.own, $0.summary) }
 
         var overview = InboxOverview(own: own, redis: nil)
@@ -155,7 +156,7 @@ final class BacklogMonitor: Sendable {
         }
         overview.disk = InboxOverview.Usage(bytes: summary.bytes, maxBytes: store.outbox.maxBytes)
         overview.upNodes = state.withLock { $0.upNodes }
-        overview.diskError = store.diskError
+        overview.diskError = diskError
         overview.damagedAt = summary.damagedAt
         state.withLock { $0.overview = overview }
     }

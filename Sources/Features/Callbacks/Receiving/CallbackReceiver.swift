@@ -1,4 +1,4 @@
-package import Alarms
+import Alarms
 import Basics
 import FoundationEssentials
 package import HTTPServer
@@ -6,6 +6,7 @@ import HTTPTypes
 package import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+package import KeeperNode
 import Localization
 import Logging
 import Synchronization
@@ -35,6 +36,10 @@ package final class CallbackReceiver: Sendable {
     private static let maxCopiesOfPush = 4
     /// How long a push waits between attempts to get a slot, with jitter to spread out pushes that arrived together.
     private static let retryMilliseconds = 50...250
+    /// Set by a load balancer that tries another node if the connection closes without a response.
+    private static let retryHeader = HTTPField.Name("X-Wxkeeper-Retry")!
+    /// HAProxy can only retry a request that fits into its 16 KB buffer, with the headers.
+    private static let maxRetriedBodyBytes = 12 << 10
 
     /// The metric's label values.
     ///
@@ -46,7 +51,7 @@ package final class CallbackReceiver: Sendable {
 
     private let broker: EventBroker
     private let log: RequestLog
-    private let outcomes: OutcomeLedger
+    private let node: any NodeAPI
     private let knownSenders = KnownSenders()
     /// Limits concurrent reads of large bodies.
     ///
@@ -61,10 +66,10 @@ package final class CallbackReceiver: Sendable {
     private let unverifiedWaitingSlots: Slots
     private let currentCounts: Mutex<[String: Int]>
 
-    package init(broker: EventBroker, budget: ResourceBudget, log: RequestLog, outcomes: OutcomeLedger) {
+    package init(broker: EventBroker, node: any NodeAPI, budget: ResourceBudget, log: RequestLog) {
         self.broker = broker
         self.log = log
-        self.outcomes = outcomes
+        self.node = node
         largeBodySlots = Slots(budget.largePushes)
         // Each copy also takes one of `pushSlots` or `waitingSlots`, which bounds the total.
         copySlots = Slots(total: .max, perHolder: Self.maxCopiesOfPush)
@@ -131,7 +136,7 @@ package final class CallbackReceiver: Sendable {
         }
 
         var bodySlot: Slots.Slot?
-        if Self.isLarge(request) {
+        if Self.announcedBytes(of: request) > RequestParameters.maxBodyBytes {
             let address = requester.address.description
             bodySlot = try await takeSlot(of: largeBodySlots, as: address, waitingIn: unverifiedWaitingSlots, requester)
         }
@@ -182,11 +187,24 @@ package final class CallbackReceiver: Sendable {
             return Self.response(with: .nothing, to: push)
         case .reusedSignature:
             return rejectPush(request, because: .reusedSignature, app: push.app, from: requester)
-        case .unanswered:
+        case .diskFailed where canBeRetriedElsewhere(request):
+            count(MetricLabel.unanswered)
+            requester.connection.abort()
+            throw APIError(.serviceUnavailable, .callbackGotNoReply)
+        case .diskFailed, .unanswered:
             count(MetricLabel.unanswered)
             try? await Task.sleep(until: start + Self.errorDelay)
             throw APIError(.serviceUnavailable, .callbackGotNoReply)
         }
+    }
+
+    /// Whether the load balancer would pass a push to a node that can store it.
+    ///
+    /// If not, closing the connection would give WeChat an error, after which it might not retry.
+    private func canBeRetriedElsewhere(_ request: Request) -> Bool {
+        guard request.headers.contains(Self.retryHeader) else { return false }
+        guard Self.announcedBytes(of: request) <= Self.maxRetriedBodyBytes else { return false }
+        return node.view.peers.contains { !$0.member.faults.contains(.disk) }
     }
 
     private static func response(with reply: PassiveReply, to push: IncomingPush) -> Response {
@@ -215,9 +233,8 @@ package final class CallbackReceiver: Sendable {
     }
 
     /// A chunked body has no declared size, so it counts as large.
-    private static func isLarge(_ request: Request) -> Bool {
-        let announcedBytes = request.headers[.contentLength].flatMap { Int($0) } ?? .max
-        return announcedBytes > RequestParameters.maxBodyBytes
+    private static func announcedBytes(of request: Request) -> Int {
+        request.headers[.contentLength].flatMap { Int($0) } ?? .max
     }
 
     /// Throws 503 if the body is slow to arrive, so that idle connections cannot hold on to the slots.
@@ -296,7 +313,7 @@ package final class CallbackReceiver: Sendable {
     }
 
     private func recordPush(for app: String?, isVerified: Bool, failure: Message?) {
-        outcomes.record(RequestOutcome(of: .push, by: .weChat(isVerified: isVerified), app: app, failure: failure))
+        node.outcomes.record(RequestOutcome(of: .push, by: .weChat(isVerified: isVerified), app: app, failure: failure))
     }
 
     private func count(_ outcome: some RawRepresentable<String>) {
