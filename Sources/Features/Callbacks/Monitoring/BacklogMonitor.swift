@@ -284,7 +284,9 @@ final class BacklogMonitor: Sendable {
         repeat {
             await refresh()
             let reports = overview.peers.map(\.content)
-            let awaited = overview.upNodes.intersection(reports.map(\.node))
+            // A node that has just started may publish a report before the view lists it.
+            let reporting = overview.peers.filter { !$0.isStale }.map(\.content.node)
+            let awaited = overview.upNodes.intersection(reports.map(\.node)).union(reporting)
             let confirmed = (reports + [ownReport]).filter { $0.discarded[request] != nil }.map(\.node)
             if awaited.isSubset(of: confirmed) || .now > deadline { break }
         } while await Task.pause(for: Self.discardPollPeriod)
