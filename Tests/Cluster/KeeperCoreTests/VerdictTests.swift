@@ -13,6 +13,7 @@ struct VerdictTests {
             fingerprint: { _ in credential.fingerprint },
             random: SplitMix64(seed: 1),
             situation: Situation(term: 1, maxCallWindow: .zero),
+            view: ClusterView(of: NodeName("a"), members: []),
             now: cluster.leader.now
         )
         var spec = CredentialSpec.classic

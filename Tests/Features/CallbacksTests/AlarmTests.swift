@@ -69,7 +69,7 @@ import Testing
         isAlarm: Bool
     ) {
         var other = MemberStatus(Member(name: NodeName("b"), incarnation: 2, address: ""), state: .stopped)
-        other.absence = .seconds(seconds)
+        other.silence = .seconds(seconds)
         other.unqueuedEvents = count
 
         let alarms = InboxOverview.strandedEventAlarms(on: [other])

@@ -1,7 +1,7 @@
-import KeeperCore
 import Testing
 
 @testable import Alarms
+@testable import KeeperCore
 @testable import KeeperNode
 @testable import Localization
 @testable import NodeFixtures
@@ -65,15 +65,15 @@ import Testing
     }
 
     @Test func `each absent node is reported after five minutes`() {
-        func member(_ name: String, absentFor seconds: Int) -> MemberStatus {
-            var member = MemberStatus(Member(name: NodeName(name), incarnation: 1, address: ""), state: .stopped)
-            member.absence = .seconds(seconds)
-            return member
-        }
+        let a = Member(name: NodeName("a"), incarnation: 1, address: "")
+        let b = MemberStatus(Member(name: NodeName("b"), incarnation: 2, address: ""), state: .stopped)
+        let c = MemberStatus(Member(name: NodeName("c"), incarnation: 3, address: ""), state: .stopped)
+        var node = NodeState(me: a)
+        var source = MemberAlarms()
 
         let sent = messages(posted: { second in
-            let members = [member("b", absentFor: second), member("c", absentFor: second - 100)]
-            return members.alarms.filter { !$0.isConsoleOnly }
+            node.view = ClusterView(of: a.name, members: second < 100 ? [b] : [b, c])
+            return source.alarms(for: node, at: Instant(.seconds(second))).shared.filter { !$0.isConsoleOnly }
         })
 
         #expect(sent == ["300 raised node-missing", "400 raised node-missing"])

@@ -16,6 +16,8 @@ package final class CallWatch: Sendable {
 
     private let signs = Mutex(Signs())
 
+    package init() {}
+
     package func callBegan() {
         signs.withLock { $0.waitingSince = $0.waitingSince ?? .now }
     }

@@ -1,5 +1,4 @@
 package import KeeperCore
-package import KeeperNode
 package import KeeperRegistry
 
 /// The body of `GET /status`, which describes the cluster as one node sees it.
