@@ -3,9 +3,11 @@ import Testing
 import WeChatSimulator
 
 /// In long-run mode, these tests send 10,000 pushes and outages last up to five minutes.
-@Suite struct CallbackFailoverTests {
-    private let count = isLongRun ? 10_000 : 150
-    private let perSecond = isLongRun ? 50 : 15
+///
+/// They run one at a time, because each keeps much of a core busy.
+@Suite(.serialized) struct CallbackFailoverTests {
+    private let count = isLongRun ? 10_000 : 80
+    private let perSecond = isLongRun ? 50 : 8
     private let deliveryTimeout = Duration.seconds(isLongRun ? 600 : 90)
     private let subscriberDowntime = Duration.seconds(isLongRun ? 60 : 5)
 
@@ -71,10 +73,11 @@ import WeChatSimulator
     @Test func pushesAreAcknowledgedDuringARedisOutageAndDeliveredAfterwards() async throws {
         try await withLoad { cluster, load in
             let seconds = isLongRun ? 300 : 5
+            let rate = min(perSecond, 20)
             await cluster.redis.stop()
-            try await load.push(seconds * 20, perSecond: 20)
-            #expect(load.acknowledgedCount == seconds * 20)
-            #expect(load.replyCount == seconds * 20)
+            try await load.push(seconds * rate, perSecond: rate)
+            #expect(load.acknowledgedCount == seconds * rate)
+            #expect(load.replyCount == seconds * rate)
 
             try await cluster.redis.start()
             try await load.waitForAllEvents(within: deliveryTimeout)

@@ -28,7 +28,8 @@ private final class HangingSubscriber: Sendable {
     }
 }
 
-@Suite struct IsolationTests {
+/// These tests run one at a time, because their floods would starve each other.
+@Suite(.serialized) struct IsolationTests {
     // MARK: Descriptors and connections
 
     @Test func aHungSubscriberSharedBy64AppsDoesNotExhaustFileDescriptors() async throws {
