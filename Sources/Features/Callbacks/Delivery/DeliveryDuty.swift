@@ -15,22 +15,24 @@ struct DeliveryDuty {
 
     /// Whether this node delivers no queue, and so does not need to poll.
     var isEmpty: Bool {
-        guard let first = first(of: Array(candidates.keys)) else { return true }
-        if isChosen(first) { return false }
-        return !candidates[first, default: []].contains(where: includes)
+        guard isCandidate, let usualNode = preferredNode(among: Array(candidates.keys)) else { return true }
+        if leader == nil || usualNode == node { return false }
+
+        let handedOver = candidates[usualNode, default: []]
+        return handedOver.filter(includes).isEmpty
     }
 
     func includes(_ subscriber: Subscriber.ID) -> Bool {
-        let able = candidates.filter { !$0.value.contains(subscriber) }.map(\.key)
-        return isChosen(first(of: able) ?? node)
+        guard isCandidate else { return false }
+        let ableNodes = candidates.filter { !$0.value.contains(subscriber) }.map(\.key)
+        // If only the leader kept trying, a subscriber that came back for the other nodes would go unnoticed.
+        if leader == nil || ableNodes.isEmpty { return true }
+        return preferredNode(among: ableNodes) == node
     }
 
-    private func first(of nodes: [NodeName]) -> NodeName? {
+    private var isCandidate: Bool { candidates[node] != nil }
+
+    private func preferredNode(among nodes: [NodeName]) -> NodeName? {
         nodes.first { $0 == leader } ?? nodes.min()
-    }
-
-    private func isChosen(_ first: NodeName) -> Bool {
-        guard candidates[node] != nil else { return false }
-        return first == node || leader == nil
     }
 }
