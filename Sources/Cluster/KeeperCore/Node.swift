@@ -140,6 +140,7 @@ package struct Node: Sendable {
             tracker.requestEnded(to: name, response, context)
         case .weChatChecked(let failure):
             detector.weChatCheckEnded(with: failure, at: context.now)
+            // After a timeout, the next check is already due.
             updateHealth()
         case .addressChecked(let app, let outcome):
             detector.address.checkEnded(app, outcome, at: context.now)
@@ -230,9 +231,9 @@ package struct Node: Sendable {
 
     // MARK: Members and faults
 
-    /// Updates this node's status and its view, starts the checks that are due, and acts on any fault.
+    /// Updates this node's status and its view, and starts the checks that are due.
     ///
-    /// This runs after every tick, so it needs no timer.
+    /// This runs after every tick, so it needs no timer, and most events only record their result.
     private mutating func updateHealth() {
         let now = context.now
         detector.fillIn(&state.me, at: now)
@@ -253,7 +254,6 @@ package struct Node: Sendable {
         state.weChatFailure = detector.weChatFailure
 
         updateSituation()
-        handOverIfDegraded()
     }
 
     // MARK: Clock jumps
@@ -390,8 +390,7 @@ package struct Node: Sendable {
     }
 
     private mutating func handOverIfDegraded() {
-        guard context.situation.isLeader, state.me.fitness == .degraded else { return }
-        guard context.now >= nextFaultHandover else { return }
+        guard context.situation.isLeader, !state.me.faults.isEmpty, context.now >= nextFaultHandover else { return }
         if context.view.candidates.contains(where: detector.shouldHandOver) {
             nextFaultHandover = context.now + Schedule.handoverSpacing
             resign(.cannotReachWeChat)
@@ -539,6 +538,7 @@ package struct Node: Sendable {
         }
         updateHealth()
         if storeHealth.isStoreReachable {
+            handOverIfDegraded()
             handOverIfAnySecretIsRejected()
         }
 

@@ -131,6 +131,8 @@ package struct Schedule: Equatable, Sendable {
     ///
     /// The pause is short because a WeCom token may be about to expire.
     static let lookupPause = Duration.seconds(1)
+    /// Allows 500 lookups a second instead of 50, for a node that starts with thousands of classic apps.
+    static let urgentLookupSpeedup = 10
     /// The maximum number of waiting callers, across all apps.
     static let maxWaiters = 10_000
     /// The maximum number of distinct waiting requests per app.

@@ -111,16 +111,22 @@ package struct WeChatAPI: Sendable {
     ///
     /// - Returns: Nil after any HTTP response. The failure's contact is `untried` if this process lacks the resources.
     package func checkConnectivity(for apps: [App], before deadline: ContinuousClock.Instant) async -> FetchFailure? {
-        for service in [WeChatRoute.Destination.weChat, .weCom] {
-            guard let app = apps.first(where: { WeChatRoute.Destination(of: $0) == service }) else { continue }
-            do {
-                _ = try await send(for: app, before: deadline, accepts4xx: true) { Self.get("/", [:], at: $0) }
-            } catch {
-                if error.contact == .reached { continue }
-                return Self.canOpenSocket ? error.fetchFailure : FetchFailure(error.fetchFailure.reason)
-            }
+        let weChatApp = apps.first { WeChatRoute.Destination(of: $0) == .weChat }
+        let weComApp = apps.first { WeChatRoute.Destination(of: $0) == .weCom }
+        async let weChat = checkServer(of: weChatApp, before: deadline)
+        async let weCom = checkServer(of: weComApp, before: deadline)
+        return await [weChat, weCom].compactMap(\.self).first
+    }
+
+    private func checkServer(of app: App?, before deadline: ContinuousClock.Instant) async -> FetchFailure? {
+        guard let app else { return nil }
+        do {
+            _ = try await send(for: app, before: deadline, accepts4xx: true) { Self.get("/", [:], at: $0) }
+            return nil
+        } catch {
+            if error.contact == .reached { return nil }
+            return Self.canOpenSocket ? error.fetchFailure : FetchFailure(error.fetchFailure.reason, contact: .untried)
         }
-        return nil
     }
 
     /// libcurl reports a lack of file descriptors like any other failure to connect.

@@ -5,9 +5,15 @@
 /// checks use the app's quota, so they are much rarer than those of a `HealthCheck`.
 struct AddressChecks {
     private enum Finding {
-        case unknown, accepted, rejected
-        /// Rejected here and accepted at most peers, whose results may be newer than ours.
+        /// A check is due, and makes this `accepted` or `rejected`.
+        case unknown
+        /// Becomes `unknown` after a new rejection of a call here, or of a check at a peer.
+        case accepted
+        /// Becomes `unconfirmed` once most peers pass.
+        case rejected
+        /// The allow-list may have been fixed since our check, so it takes another rejection to make this `fault`.
         case unconfirmed
+        /// Lasts until a check passes, or until the peers are rejected too.
         case fault
 
         var isRejection: Bool { self != .unknown && self != .accepted }
@@ -63,8 +69,12 @@ struct AddressChecks {
             entries[index].finding = previous == .unconfirmed || previous == .fault ? .fault : .rejected
         case .inconclusive:
             entries[index].dueAt = now + Schedule.minAddressCheckPause
+        case .dead where previous == .unconfirmed:
+            // The token is about to be replaced.
+            entries[index].dueAt = now + Schedule.minAddressCheckPause
         case .dead, .rejected:
-            // WeChat has not objected to the address, but may not have looked at it either.
+            // A peer's address was rejected in the same request, so any other error shows a difference. Only a success
+            // ends our own rejection, though.
             entries[index].finding = previous.isRejection ? previous : .accepted
         }
     }
@@ -103,13 +113,16 @@ struct AddressChecks {
         }
 
         let acceptedPeerCount = peers.count { $0.member.acceptedApps.contains(old.app) }
-        let areMostAccepted = acceptedPeerCount > peers.count / 2
+        let checkingPeerCount = peers.count { !$0.member.faults.contains(.wechat) }
+        let areMostAccepted = acceptedPeerCount > checkingPeerCount / 2
         let isShared = acceptedPeerCount == 0 && entry.rejectedPeerCount > 0
         switch entry.finding {
         case .rejected where areMostAccepted:
             entry.finding = .unconfirmed
             entry.dueAt = now + Schedule.evidencePeriod
-        case .unconfirmed where !areMostAccepted, .fault where isShared:
+        case .unconfirmed where !areMostAccepted:
+            entry.finding = .rejected
+        case .fault where isShared:
             entry.finding = .rejected
         default:
             break

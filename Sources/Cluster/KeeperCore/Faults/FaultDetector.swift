@@ -32,9 +32,9 @@ struct FaultDetector {
         return betterCount >= 2
     }
 
-    /// Whether a fault keeps this node from fetching tokens, and the peer could fetch them instead.
+    /// Whether a fault keeps this node from fetching tokens, and the peer could fetch more of them.
     func shouldHandOver(to peer: Member) -> Bool {
-        guard peer.fitness != .degraded else { return false }
+        guard !peer.faults.contains(.wechat) else { return false }
         return [NodeFault.wechat, .address].contains { has($0) && isKnownToLack($0, peer) }
     }
 
@@ -75,9 +75,9 @@ struct FaultDetector {
     /// See `AddressChecks.advance` for `token`.
     mutating func advance(_ context: inout NodeContext, token: (AppID) -> Credential?) {
         let now = context.now
-        redis.compare(with: context.view.peers, at: now)
-        weChat.compare(with: context.view.peers, at: now)
-        disk.compare(with: context.view.peers, at: now)
+        redis.compare(with: context.view.members, at: now)
+        weChat.compare(with: context.view.members, at: now)
+        disk.compare(with: context.view.members, at: now)
         address.advance(&context, token: token)
 
         guard suspectsWeChat || weChat.isWanted(in: context.view) else { return }

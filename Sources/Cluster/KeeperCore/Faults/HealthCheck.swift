@@ -6,7 +6,7 @@
 struct HealthCheck {
     private enum Evidence {
         case passing(since: Instant)
-        /// This lasts until the peer has the fault itself, so that one lost packet there does not make us ready.
+        /// This lasts until the peer has the fault itself, so that one lost packet does not make us ready.
         case proven
     }
 
@@ -49,9 +49,9 @@ struct HealthCheck {
     }
 
     mutating func record(isSuccess: Bool, at now: Instant) {
-        let hasChanged = isSuccess == isFailing
-        if hasChanged {
-            isFailing.toggle()
+        let wasFailing = isFailing
+        isFailing = !isSuccess
+        if isFailing != wasFailing {
             streakCount = 0
             streakStart = now
         }
@@ -67,23 +67,25 @@ struct HealthCheck {
         }
     }
 
-    mutating func compare(with peers: [MemberStatus], at now: Instant) {
+    /// Updates the evidence, and keeps a proof even while its peer does not respond.
+    mutating func compare(with members: [MemberStatus], at now: Instant) {
         let previous = evidence
         evidence = [:]
         guard hasFault || isFailing else { return }
 
-        for peer in peers where !peer.member.faults.contains(fault) {
+        for peer in members where !peer.member.faults.contains(fault) {
             let incarnation = peer.member.incarnation
             evidence[incarnation] = advance(previous[incarnation] ?? .passing(since: now), for: peer, at: now)
         }
     }
 
-    private func advance(_ evidence: Evidence, for peer: MemberStatus, at now: Instant) -> Evidence? {
-        guard case .passing(let since) = evidence else { return .proven }
+    private func advance(_ known: Evidence, for peer: MemberStatus, at now: Instant) -> Evidence? {
+        guard case .passing(let since) = known else { return .proven }
         guard peer.member.passingChecks.contains(fault) else { return nil }
 
         let end = since + Schedule.evidencePeriod
-        let hasKeptPassing = now - peer.silence >= end
-        return hasKeptPassing && lastFailure >= end ? .proven : evidence
+        let reportedAt = now - peer.silence
+        let hasKeptPassing = reportedAt >= end
+        return hasKeptPassing && lastFailure >= end ? .proven : known
     }
 }

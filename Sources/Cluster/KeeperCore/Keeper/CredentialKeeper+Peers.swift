@@ -113,6 +113,10 @@ extension CredentialKeeper {
         liveness.adoptLeaderStatus(isDead: failure?.isTokenDead == true)
         isAwaited = false
         watch.leaderResponded(context)
-        polling.leaderResponded(isCredentialMissing: trustedCredential(at: context.now) == nil, context)
+
+        // A token that has merely expired on its way here is about to be renewed.
+        let mayTakeLong = failure != nil || liveness.isInDoubt
+        let isMissing = mayTakeLong && trustedCredential(at: context.now) == nil
+        polling.leaderResponded(isCredentialMissing: isMissing, context)
     }
 }

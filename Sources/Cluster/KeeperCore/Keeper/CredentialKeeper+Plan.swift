@@ -215,8 +215,10 @@ extension CredentialKeeper {
         guard context.situation.canAskPeers, let pause = lookupPause(context) else { return }
         guard let peer = polling.nextPeer(among: context.view.lookupTargets) else { return }
 
-        // With many apps, spread the lookups over a round of checks.
-        let first = context.outageStart + context.checkRound.scaled(by: jitter)
+        // With many apps, spread the lookups over a round of checks. The first round is faster if callers get errors.
+        let isUrgent = usableCredential(at: context.now) == nil
+        let firstRound = isUrgent ? context.checkRound / Schedule.urgentLookupSpeedup : context.checkRound
+        let first = context.outageStart + firstRound.scaled(by: jitter)
         let next = polling.lastLookup.map { $0 + max(pause, context.checkRound) } ?? first
         plan.consider(.lookUp(peer), at: max(first, next))
     }

@@ -206,6 +206,6 @@ struct CredentialKeeper {
 
         // A dead token is not enough, because during a store outage every node may have the same one. But if there are
         // several peers and none responds, this node is probably cut off, and they have a new token.
-        return needsRotation && context.view.members.count > 2
+        return needsRotation && context.view.members.count(where: \.mayBeRunning) > 1
     }
 }

@@ -36,6 +36,7 @@ struct Lease {
         guard now >= cooldownEnd, admission.mayLead else { return }
         tick.highestEpoch = epoch
 
+        // The last holder is no rival, because a lease is free only after its holder has resigned or died.
         let hasFitterRival = peers.contains { $0.name != holder?.name && $0.fitness > tick.member.fitness }
         let delay = hasFitterRival ? Schedule.headStart : .zero
         tick.takesReleased = !hasFitterRival && !defers

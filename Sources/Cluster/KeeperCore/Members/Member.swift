@@ -79,11 +79,12 @@ package struct Member: Hashable, Codable, Sendable {
 extension Member {
     /// How likely a node is to get a token from WeChat, from worst to best.
     enum Fitness: Comparable {
-        case degraded, recentlyRejected, fit
+        case unreachable, notAllowed, recentlyRejected, fit
     }
 
     var fitness: Fitness {
-        if faults.contains(.wechat) || faults.contains(.address) { return .degraded }
+        if faults.contains(.wechat) { return .unreachable }
+        if faults.contains(.address) { return .notAllowed }
         return wasFetchRejected ? .recentlyRejected : .fit
     }
 

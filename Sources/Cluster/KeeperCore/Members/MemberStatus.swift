@@ -23,6 +23,8 @@ package struct MemberStatus: Equatable, Sendable {
     package var isResponding = false
     /// Why this node's requests to it keep failing, although it sends heartbeats.
     package var requestError: Excerpt?
+    /// Whether an `unknown` node was running when the store last knew.
+    var mayBeRunning = false
     /// Whether a lost node is known to have crashed.
     package var hasCrashed = false
     /// The time since it was last seen.

@@ -72,6 +72,7 @@ struct MemberTracker {
             guard entry?.phase != .removed, let member = roster.member(name) ?? latest?.member else { return nil }
             let state = isStoreUnavailable ? .unknown : Self.stateOfAbsentMember(entry, lastHeartbeat: seen)
             status = MemberStatus(member, state: state)
+            status.mayBeRunning = state == .unknown && entry?.phase == .running
             status.hasCrashed = state == .lost && (entry?.phase == .crashed || seen?.hasCrashed == true)
             status.unqueuedEvents = entry?.unqueuedEvents ?? 0
         }

@@ -177,7 +177,7 @@ package struct Snapshot: Sendable {
         if node.isLeader(at: now) { return false }
         if let leader = node.leader(at: now) { return leader.hasToken }
 
-        let isCutOff = node.view.peers.isEmpty && node.view.members.contains { $0.state == .unknown }
+        let isCutOff = node.view.peers.isEmpty && node.view.members.contains(where: \.mayBeRunning)
         return isCutOff || node.view.peers.contains(where: \.member.hasToken)
     }
 
