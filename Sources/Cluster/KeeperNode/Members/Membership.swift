@@ -75,7 +75,7 @@ struct Membership {
         // A node with the wrong secret is never confirmed, and cannot read the heartbeats.
         guard node.isStoreReachable, node.confirmedAt != nil else { return [] }
 
-        let alive = node.heartbeats.filter { $0.silence < Self.suspectAfter }.map(\.member.name)
+        let alive = node.heartbeats.filter { $0.silence < Self.suspectAfter }.map(\.member.name) + [node.me.name]
         var events: [HistoryEvent] = []
         for (name, entry) in roster.entries where entry.phase == .running && !alive.contains(name) {
             let since = previous[entry.incarnation] ?? now - Self.suspectAfter
