@@ -49,6 +49,8 @@ tests:
       - { series: 'wxkeeper_leases_lost_total{job="leases-lost",instance="a"}', values: '0x3 5x60' }
       - { series: 'wxkeeper_alarms{job="renewal-failing",kind="renewal-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_fault{job="degraded",fault="wechat"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="peer-unreachable",kind="peer-unreachable"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_member_up{job="node-missing",member="b"}', values: '1x3 0x60' }
       - { series: 'wxkeeper_stale{job="node-missing"}', values: '0x64' }
       - { series: 'wxkeeper_alarms{job="node-crashing",kind="node-crashing"}', values: '_x4 1x60' }
@@ -89,6 +91,8 @@ tests:
           - { labels: '{job="webhook-failing"}', value: 1 }
           - { labels: '{job="duplicate-node-name"}', value: 1 }
           - { labels: '{job="no-token"}', value: 1 }
+          - { labels: '{job="degraded"}', value: 1 }
+          - { labels: '{job="peer-unreachable"}', value: 1 }
           - { labels: '{job="node-missing"}', value: 1 }
           - { labels: '{job="node-not-ready"}', value: 1 }
           - { labels: '{job="redis-unreachable"}', value: 1 }
@@ -109,6 +113,8 @@ tests:
           - { labels: '{alertname="WxkeeperLeaseUnstable",job="lease-unstable",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperRenewalFailing",job="renewal-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperExternalRotation",job="external-rotation",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperNodeDegraded",job="degraded",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperPeerUnreachable",job="peer-unreachable",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeMissing",job="node-missing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeCrashing",job="node-crashing",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeNotReady",job="node-not-ready",severity="warning"}', value: 1 }

@@ -179,6 +179,25 @@ groups:
           description: wxkeeper node list shows which. Read their logs, and check their memory limits.
           runbook: docs/reference/operating.md#alarms
 
+      - alert: WxkeeperNodeDegraded
+        # Redis has its own alert.
+        expr: wxkeeper_fault{fault!="redis"} == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The node at {{ $labels.instance }} has a {{ $labels.fault }} fault'
+          description: Run wxkeeper check --live on that node.
+          runbook: docs/reference/operating.md#degraded-nodes
+
+      - alert: WxkeeperPeerUnreachable
+        expr: wxkeeper_alarms{kind="peer-unreachable"} > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The node at {{ $labels.instance }} cannot reach another running node'
+          description: Reports may not reach the leader. The console shows the address and the cause.
+          runbook: docs/reference/operating.md#alarms
+
       - alert: WxkeeperNodeNotReady
         expr: wxkeeper_ready == 0
         for: 2m
