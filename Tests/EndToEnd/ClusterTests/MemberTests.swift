@@ -50,6 +50,7 @@ import WeChatSimulator
             $0.hasRelays = true
             $0.apps = [LabApp(classic, .classic)]
         } do: { cluster in
+            try await cluster.waitForHeartbeats()
             let token = try await cluster.token(of: classic)
             for node in cluster.nodes {
                 node.relays[.redis]?.cut()
@@ -85,6 +86,7 @@ import WeChatSimulator
         try await withCluster {
             $0.hasRelays = true
         } do: { cluster in
+            try await cluster.waitForHeartbeats()
             let node = try await cluster.follower()
             node.relays[.redis]?.cut()
             try await eventually(node.http, shows: #""reasons":["degraded"]"#, at: "/readyz")

@@ -32,7 +32,7 @@ struct LiveDrillTests {
             "in doubt": { $0.apps[0].state = .inDoubt },
             "not healthy": { $0.apps[0].state = .failing },
             "c is down": { $0.nodesMissing = [.init(name: "c", faults: [])] },
-            "WeChat": { $0.nodes[1].faults = ["wechat"] },
+            "degraded": { $0.nodes[1].faults = ["wechat"] },
             "clients differ": { $0.nodes[1].configuration = "other" },
             "versions differ": { $0.nodes[1].version = "9" },
             "single node": { $0.nodes.removeLast() },
