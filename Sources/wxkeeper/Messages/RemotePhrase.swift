@@ -81,7 +81,6 @@ package enum RemotePhrase {
 
     package static let leader = Localized(verbatim: "leader")
     package static let follower = Localized(verbatim: "follower")
-    package static let roleUnknown = Localized(en: "unknown", zh: "未知")
 
     package static let appColumns = [
         Localized(en: "APP", zh: "应用"),

@@ -50,7 +50,7 @@ extension StatusDocument {
 
     private func role(of peer: Peer) -> Localized {
         if peer.leader { return RemotePhrase.leader }
-        return isRedisUnavailable ? RemotePhrase.roleUnknown : RemotePhrase.follower
+        return isRedisUnavailable ? NodePhrase.state(of: peer) : RemotePhrase.follower
     }
 
     private var appsText: String {

@@ -85,6 +85,20 @@ struct FaultTests {
         #expect(cluster.takeovers == 0)
     }
 
+    @Test func `a node whose address was rejected tries again when it takes the lease`() {
+        let cluster = SimulatedCluster([.stable], schedules: [Schedule()])
+        let node = cluster.leader
+        cluster.world.redis.isOffline = true
+        node.weChatFailure = .addressRejected
+        cluster.runUntil { !node.unhealthy.isEmpty }
+        cluster.world.weChat.revoke(.stable)
+
+        node.weChatFailure = nil
+        cluster.world.redis.isOffline = false
+
+        #expect(cluster.time { cluster.serves(.stable) } < 11)
+    }
+
     // MARK: Tokens without Redis
 
     @Test func `a former leader without Redis forwards a report to its successor`() {

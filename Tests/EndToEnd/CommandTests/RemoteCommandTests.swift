@@ -129,7 +129,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func statusShowsTheRoleAsUnknownWhileRedisIsUnavailable() async throws {
+    @Test func statusShowsTheStateInsteadOfTheRoleWhileRedisIsUnavailable() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)
             try machine.configure(clusterSection(redis) + observerSection)
@@ -139,7 +139,7 @@ import WeChatSimulator
 
             await redis.stop()
 
-            try await machine.waitUntil(status, prints: "\na     unknown")
+            try await machine.waitUntil(status, prints: "\na     up")
         }
     }
 }

@@ -19,6 +19,7 @@ extension CredentialKeeper {
     /// Schedules an extra check at `time` or soon after.
     mutating func check(at time: Instant, _ schedule: Schedule) {
         watch.requestExtraCheck(at: time, schedule)
+        retry.retryRejectedAddress(at: time)
     }
 
     /// Schedules a check at `time`, because the credential may have expired unnoticed.

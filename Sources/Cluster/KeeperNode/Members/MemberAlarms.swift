@@ -41,7 +41,9 @@ struct MemberAlarms {
     /// The alarms about members that are not up, or are up but absent from the store.
     private mutating func absenceAlarms(_ node: NodeState, at now: Instant) -> [Alarm] {
         let members = node.view.members
-        let upCount = members.count { $0.state == .up }
+        let running = members.filter { $0.state == .up }
+        // After an outage, all nodes keep the fault for a few seconds.
+        let isOutage = node.isStoreUnavailable || running.allSatisfy { $0.member.faults.contains(.redis) }
         let previous = absentSince
         absentSince = [:]
 
@@ -50,8 +52,8 @@ struct MemberAlarms {
             let lacksStore = !status.hasHeartbeat || status.member.faults.contains(.redis)
             let message: Message
             if status.state != .up {
-                message = .nodeMissing(status, upCount: upCount, of: members.count)
-            } else if lacksStore, !node.isStoreUnavailable {
+                message = .nodeMissing(status, upCount: running.count, of: members.count)
+            } else if lacksStore, !isOutage {
                 message = .nodeLacksRedis(status.name)
             } else {
                 continue

@@ -82,12 +82,12 @@ extension ClusterAlarm {
                 ),
                 advice: Localized(
                     en: """
-                        restore Redis before then. Until you do, restart only one node at a time, because a node can \
+                        restore Redis before then. Until you do, keep at least one node running, because a node can \
                         get classic tokens only from its peers. If Redis will be down for longer and the app is \
                         defined in the file, switch it to api: stable and reload every node
                         """,
                     zh: """
-                        请在过期前恢复 Redis，在此之前只能逐个重启节点，因为重启后的普通版 token 要从其他节点获取。\
+                        请在过期前恢复 Redis，在此之前至少要有一个节点保持运行，因为重启后的普通版 token 要从其他节点获取。\
                         来不及恢复时，来自配置文件的应用可以改为 api: stable 并重新加载所有节点
                         """
                 )

@@ -26,8 +26,8 @@ extension Message {
                 zh: "节点 \(node) 仍在运行，但心跳无法正常写入 Redis"
             ),
             advice: Localized(
-                en: "run `wxkeeper check --live` on that node, and compare its cluster.redis with the other nodes'",
-                zh: "请在该节点上运行 `wxkeeper check --live`，并确认它的 cluster.redis 与其他节点一致"
+                en: "run `wxkeeper check --live --config FILE` on that node, and check its cluster.redis",
+                zh: "请在该节点上运行 `wxkeeper check --live --config FILE`，并确认它的 cluster.redis 与其他节点一致"
             )
         )
     }
@@ -37,12 +37,12 @@ extension Message {
             code: "node-cannot-reach-wechat",
             severity: .warning,
             summary: Localized(
-                en: "node \(node) fails its WeChat check\(optional: cause, prefix: ": ")",
-                zh: "节点 \(node) 未通过微信连通性检查\(optional: cause, prefix: "：")"
+                en: "node \(node) cannot reach WeChat",
+                zh: "节点 \(node) 连不上微信"
             ),
             advice: Localized(
-                en: "run `wxkeeper check --live` on that node",
-                zh: "请在该节点上运行 `wxkeeper check --live`"
+                en: "check its DNS, firewall and wechat.proxy\(optional: cause, prefix: ". Last error: ")",
+                zh: "请检查该节点的 DNS、防火墙和 wechat.proxy\(optional: cause, prefix: "。最近一次错误：")"
             )
         )
     }
@@ -57,10 +57,10 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    add the address that `wxkeeper check --live` shows on that node. It then returns to service \
-                    within a minute
+                    add the address that `wxkeeper check --live --config FILE` shows on that node. It then \
+                    returns to service within a minute
                     """,
-                zh: "请在该节点上运行 `wxkeeper check --live` 查看出口 IP 并加入白名单，节点会在一分钟内自动恢复"
+                zh: "请在该节点上运行 `wxkeeper check --live --config FILE` 查看出口 IP 并加入白名单，节点会在一分钟内自动恢复"
             )
         )
     }

@@ -97,6 +97,12 @@ struct Retry {
         }
     }
 
+    /// Allows one call at once if WeChat rejected our address, because the allow-list may have been fixed since.
+    mutating func retryRejectedAddress(at time: Instant) {
+        guard backoff?.failure.contact == .addressRejected, time < notBefore else { return }
+        backoff?.until = time
+    }
+
     // MARK: Failures without a back-off
 
     mutating func recordLateAnnouncement() {
