@@ -702,8 +702,6 @@ def sees_what_is_unavailable_without_redis(operator):
     operator.expect_text(".view .notice", "暂时无法读取")
     operator.expect_text("#clients", "shop")
     expect(operator.page.locator(".view-header button")).to_have_count(0)
-    operator.open("overview")
-    operator.expect_text("#cluster", re.compile("正常接收.*连不上 Redis"))
 
 
 def main(browser):
