@@ -65,7 +65,7 @@ package struct CallbackService: Service {
 extension CallbackService: MetricsSource {
     private static let maxSubscribers = 200
 
-    /// Adds the cluster-wide backlog and this node's outbox size and counters.
+    /// Adds the cluster-wide backlog and this node's inbox size and counters.
     package func addMetrics(to metrics: inout MetricsText) {
         metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", receiver.counts)
         metrics.add(

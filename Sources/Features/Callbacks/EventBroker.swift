@@ -77,13 +77,13 @@ package final class EventBroker: Sendable {
     private let jobSlots: Slots
     private let outcomes: OutcomeLedger
     private let waitingFetchCount = Atomic(0)
-    private let hasOutbox: Atomic<Bool>
+    private let hasInbox: Atomic<Bool>
 
     /// Creates a broker.
     ///
     /// It can store pushes immediately, but delivers nothing until `run` is called.
     /// - Parameters:
-    ///   - folder: Where the outbox is kept.
+    ///   - folder: Where the inbox is kept.
     ///   - queue: Nil on a single node.
     ///   - keyring: Encrypts events. Its secondary secrets decrypt older events.
     ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
@@ -98,16 +98,16 @@ package final class EventBroker: Sendable {
         logger: Logger
     ) {
         let settings = directory.value.configuration.node
-        let outbox = Outbox(folder: folder, maxBytes: settings.inboxSize)
+        let inbox = Inbox(folder: folder, maxBytes: settings.inboxSize)
         self.directory = directory
         self.logger = logger
         self.outcomes = outcomes
         node = settings.id
-        hasOutbox = Atomic(outbox.exists)
+        hasInbox = Atomic(inbox.exists)
         // Derive the key without the cluster name, so that the backlog survives a rename.
         let keyring = keyring.derived(for: "events")
         self.keyring = keyring
-        store = EventStore(outbox: outbox, shared: queue, keyring: keyring, directory: directory)
+        store = EventStore(inbox: inbox, shared: queue, keyring: keyring, directory: directory)
         relay = Relay(store: store, directory: directory)
         monitor = BacklogMonitor(node: node, store: store, relay: relay, keyring: keyring)
         sender = PushSender(maxDeliveries: maxDeliveries, logger: ThrottledLogger(logger))
@@ -138,7 +138,7 @@ package final class EventBroker: Sendable {
                 }
             }
             if isInUse {
-                group.addTask { try? await self.store.reencryptOutbox() }
+                group.addTask { try? await self.store.reencryptInbox() }
             }
             group.addTask { await self.everySecond(self.store.renewClaims) }
             group.addTask { await self.monitorDisk(on: host) }
@@ -155,7 +155,7 @@ package final class EventBroker: Sendable {
                 group.addTask { await job() }
             }
         }
-        await store.outbox.close()
+        await store.inbox.close()
         await store.shared?.close()
     }
 
@@ -189,9 +189,9 @@ package final class EventBroker: Sendable {
     /// Events must still be reported and expired after the last subscriber is removed.
     private var isInUse: Bool {
         if !directory.value.subscribers.isEmpty {
-            hasOutbox.store(true, ordering: .relaxed)
+            hasInbox.store(true, ordering: .relaxed)
         }
-        return hasOutbox.load(ordering: .relaxed)
+        return hasInbox.load(ordering: .relaxed)
     }
 
     // MARK: Pushes
@@ -345,14 +345,14 @@ package final class EventBroker: Sendable {
         guard isInUse else { return [] }
         var notes = try? await store.acceptingQueue?.recentNotes()
         if notes == nil {
-            notes = try? await store.outbox.recentNotes()
+            notes = try? await store.inbox.recentNotes()
         }
         return notes?.compactMap(keyring.decryptNote) ?? []
     }
 
     /// Schedules an immediate retry for a subscriber's events, both on this node's disk and in Redis.
     package func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
-        try await store.outbox.retryNow([subscriber])
+        try await store.inbox.retryNow([subscriber])
         try await store.shared?.retryNow(subscriber)
     }
 
@@ -366,8 +366,8 @@ package final class EventBroker: Sendable {
     package func reencrypt(in sweep: RedisSweep) async throws(StoreError) {
         guard isInUse else { return }
         try await store.shared?.reencrypt(with: keyring, in: sweep)
-        try await store.reencryptOutbox()
-        try await store.outbox.eraseDeletedData()
+        try await store.reencryptInbox()
+        try await store.inbox.eraseDeletedData()
     }
 
     // MARK: Test messages

@@ -137,7 +137,7 @@ import WeChatSimulator
                 messages.insert(message)
                 return false
             }
-            try await eventually(fixture.cluster.front, shows: "outbox.sqlite has less than 128 MB free")
+            try await eventually(fixture.cluster.front, shows: "inbox.sqlite has less than 128 MB free")
             try await fixture.expectDelivery(messages)
 
             #expect(try await fixture.push(SimulatedPusher.text("one more")) == .success)

@@ -32,7 +32,7 @@ import Testing
         let redis = SharedQueue.Snapshot(queues: [crm: .init(count: 60, oldest: now)])
         let overview = InboxOverview(
             own: own,
-            peers: [PeerReport(outbox: "b", age: .zero, content: other)],
+            peers: [PeerReport(inbox: "b", age: .zero, content: other)],
             redis: redis
         )
 
@@ -76,12 +76,12 @@ import Testing
         #expect(alarms == (isAlarm ? [.eventsStranded(other.name, count: count)] : []))
     }
 
-    @Test func `an outbox raises an alarm when it is half full`() {
+    @Test func `an inbox raises an alarm when it is half full`() {
         var overview = InboxOverview()
         overview.disk = InboxOverview.Usage(bytes: 49, maxBytes: 100)
         #expect(overview.diskAlarms(on: node, at: now) == [])
 
         overview.disk.bytes = 50
-        #expect(overview.diskAlarms(on: node, at: now) == [.outboxFilling(node, percent: 50)])
+        #expect(overview.diskAlarms(on: node, at: now) == [.inboxFilling(node, percent: 50)])
     }
 }

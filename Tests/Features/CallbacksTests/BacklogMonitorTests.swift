@@ -12,14 +12,14 @@ import Testing
     private static let keyring = Keyring(Secret("secret"))
     private let prefix = "wxkeeper:{prod}:events:"
 
-    private func makeStore(_ outbox: Outbox, _ queue: SharedQueue) throws -> (EventStore, Relay) {
+    private func makeStore(_ inbox: Inbox, _ queue: SharedQueue) throws -> (EventStore, Relay) {
         let directory = CurrentDirectory(try Directory(subscribers: "{ id: crm, url: 'http://a' }"))
-        let store = EventStore(outbox: outbox, shared: queue, keyring: Self.keyring, directory: directory)
+        let store = EventStore(inbox: inbox, shared: queue, keyring: Self.keyring, directory: directory)
         return (store, Relay(store: store, directory: directory))
     }
 
-    private func makeMonitor(_ name: String, _ outbox: Outbox, _ queue: SharedQueue) throws -> BacklogMonitor {
-        let (store, relay) = try makeStore(outbox, queue)
+    private func makeMonitor(_ name: String, _ inbox: Inbox, _ queue: SharedQueue) throws -> BacklogMonitor {
+        let (store, relay) = try makeStore(inbox, queue)
         return BacklogMonitor(node: NodeName(name), store: store, relay: relay, keyring: Self.keyring)
     }
 
@@ -30,14 +30,14 @@ import Testing
         }
         let held = QueueReport(heldCount: 2, unqueuedCount: isQueued ? 0 : 2)
         let report = NodeReport(node: NodeName("b"), queues: [crm: held], updatedAt: .now - 7200)
-        try await queue.replace(.init(outbox: "old", age: .seconds(7200), text: Self.keyring.encryptReport(report)))
+        try await queue.replace(.init(inbox: "old", age: .seconds(7200), text: Self.keyring.encryptReport(report)))
     }
 
     @Test(arguments: ["queue:wx1/crm:ids", "sizes", "reports"])
     func `a stopped node's events count as stranded once Redis loses them`(key: String) async throws {
         try await withSharedQueue { queue, server in
-            try await withOutbox { outbox, _ in
-                let monitor = try makeMonitor("a", outbox, queue)
+            try await withInbox { inbox, _ in
+                let monitor = try makeMonitor("a", inbox, queue)
                 try await addStoppedNode(to: queue, isQueued: true)
                 await monitor.refresh()
                 await monitor.refresh()
@@ -53,8 +53,8 @@ import Testing
 
     @Test func `all nodes drop a stopped node's report once its events are delivered`() async throws {
         try await withSharedQueue { queue, _ in
-            try await withOutbox { first, _ in
-                try await withOutbox { second, _ in
+            try await withInbox { first, _ in
+                try await withInbox { second, _ in
                     let monitors = [try makeMonitor("a", first, queue), try makeMonitor("c", second, queue)]
                     try await addStoppedNode(to: queue, isQueued: true)
                     for monitor in monitors {
@@ -64,7 +64,7 @@ import Testing
                     try await queue.settle([.delivered(event(1).key), .delivered(event(2).key)])
                     for monitor in monitors {
                         await monitor.refresh()
-                        #expect(!monitor.overview.peers.contains { $0.outbox == "old" })
+                        #expect(!monitor.overview.peers.contains { $0.inbox == "old" })
                     }
                 }
             }
@@ -72,32 +72,32 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a restarted node reports lost events only if its outbox was replaced`(isReadable: Bool) async throws {
+    func `a restarted node reports lost events only if its inbox was replaced`(isReadable: Bool) async throws {
         try await withSharedQueue { queue, _ in
-            try await withOutbox { outbox, _ in
-                let outbox = isReadable ? outbox : Outbox(folder: "/dev/null/state", maxBytes: 1)
-                let monitor = try makeMonitor("b", outbox, queue)
+            try await withInbox { inbox, _ in
+                let inbox = isReadable ? inbox : Inbox(folder: "/dev/null/state", maxBytes: 1)
+                let monitor = try makeMonitor("b", inbox, queue)
                 try await addStoppedNode(to: queue, isQueued: false)
                 await monitor.refresh()
                 await monitor.refresh()
 
                 let alarms = monitor.overview.eventAlarms(in: try Directory(subscribers: ""), at: .now)
-                #expect(alarms.contains(.outboxReplaced(NodeName("b"), count: 2)) == isReadable)
+                #expect(alarms.contains(.inboxReplaced(NodeName("b"), count: 2)) == isReadable)
             }
         }
     }
 
-    @Test func `nodes with copies of the same outbox still see each other`() async throws {
+    @Test func `nodes with copies of the same inbox still see each other`() async throws {
         try await withSharedQueue { queue, _ in
-            try await withOutbox { original, folder in
+            try await withInbox { original, folder in
                 try await original.add(events: [])
                 await original.close()
-                try await withOutbox { copy, copyFolder in
+                try await withInbox { copy, copyFolder in
                     try FileManager.default.copyItem(
-                        atPath: folder + "/outbox.sqlite",
-                        toPath: copyFolder + "/outbox.sqlite"
+                        atPath: folder + "/inbox.sqlite",
+                        toPath: copyFolder + "/inbox.sqlite"
                     )
-                    let first = try makeMonitor("a", Outbox(folder: folder, maxBytes: copy.maxBytes), queue)
+                    let first = try makeMonitor("a", Inbox(folder: folder, maxBytes: copy.maxBytes), queue)
                     let second = try makeMonitor("b", copy, queue)
                     second.setUpNodes([NodeName("a"), NodeName("b")])
                     for _ in 1...4 {
@@ -114,15 +114,15 @@ import Testing
 
     @Test func `a node removes only its own events for an unknown subscriber from Redis`() async throws {
         try await withSharedQueue { queue, _ in
-            try await withOutbox { outbox, _ in
-                let (_, relay) = try makeStore(outbox, queue)
+            try await withInbox { inbox, _ in
+                let (_, relay) = try makeStore(inbox, queue)
                 let events = [event(1, for: bot), event(2, for: bot)]
-                try await outbox.add(events: [events[0]], isOffered: true)
+                try await inbox.add(events: [events[0]], isOffered: true)
                 try await queue.add(events: events)
 
                 try await eventually("the event is only on disk") {
                     await relay.reconcile(unreadable: [])
-                    return try await outbox.summary().queues[bot]?.unqueuedCount == 1
+                    return try await inbox.summary().queues[bot]?.unqueuedCount == 1
                 }
                 #expect(try await queue.statuses(of: events.map(\.key)) == [.missing, .queued])
             }

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Callbacks
 
-/// Checks that the outbox and the Redis queue follow the same rules for claiming events.
+/// Checks that the inbox and the Redis queue follow the same rules for claiming events.
 @Suite struct ClaimTests {
     private struct Queue {
         let add: ([StoredEvent]) async throws -> Void
@@ -27,13 +27,13 @@ import Testing
     private func withQueue(in source: Lane.Source, _ body: (Queue) async throws -> Void) async throws {
         switch source {
         case .disk:
-            try await withOutbox { outbox, _ in
+            try await withInbox { inbox, _ in
                 let queue = Queue(
-                    add: { try await outbox.add(events: $0) },
-                    claim: { try await outbox.claim($0, from: crm) },
-                    settle: { try await outbox.apply($0.map(Outbox.Change.settle)) },
-                    retryNow: { try await outbox.retryNow([crm]) },
-                    due: { try await outbox.subscribersWithDueEvents() }
+                    add: { try await inbox.add(events: $0) },
+                    claim: { try await inbox.claim($0, from: crm) },
+                    settle: { try await inbox.apply($0.map(Inbox.Change.settle)) },
+                    retryNow: { try await inbox.retryNow([crm]) },
+                    due: { try await inbox.subscribersWithDueEvents() }
                 )
                 try await body(queue)
             }

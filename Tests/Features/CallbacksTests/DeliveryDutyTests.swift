@@ -33,7 +33,7 @@ import Testing
 
     @Test func `a node that is not up is passed over, however recent its report is`() {
         var overview = InboxOverview()
-        overview.peers = nodes.map { PeerReport(outbox: $0.rawValue, age: .zero, content: NodeReport(node: $0)) }
+        overview.peers = nodes.map { PeerReport(inbox: $0.rawValue, age: .zero, content: NodeReport(node: $0)) }
         overview.upNodes = [leader]
 
         #expect(overview.deliveringPeers(leader: leader) == [leader: []])

@@ -22,15 +22,15 @@ extension [StoredEvent] {
     var numbers: [Int] { compactMap { Int($0.id) } }
 }
 
-func withOutbox(maxBytes: Int = 64 << 20, _ body: (Outbox, _ folder: String) async throws -> Void) async throws {
+func withInbox(maxBytes: Int = 64 << 20, _ body: (Inbox, _ folder: String) async throws -> Void) async throws {
     try await Sandbox.with { sandbox in
-        let outbox = Outbox(folder: sandbox.path, maxBytes: maxBytes)
-        try await body(outbox, sandbox.path)
-        await outbox.close()
+        let inbox = Inbox(folder: sandbox.path, maxBytes: maxBytes)
+        try await body(inbox, sandbox.path)
+        await inbox.close()
     }
 }
 
-extension Outbox {
+extension Inbox {
     /// Adds each event as a separate push, and returns the new ones.
     @discardableResult
     func add(events: [StoredEvent], isOffered: Bool = false) async throws -> [StoredEvent] {
@@ -82,6 +82,6 @@ extension SharedQueue {
     }
 
     func snapshot() async throws -> Snapshot {
-        try await exchangeReports(outbox: "test", text: "", at: .now)
+        try await exchangeReports(inbox: "test", text: "", at: .now)
     }
 }

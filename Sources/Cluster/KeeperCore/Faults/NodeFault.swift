@@ -10,6 +10,6 @@ package enum NodeFault: String, Codable, Sendable, CaseIterable {
     case wechat
     /// WeChat rejects its IP address for an app, but accepts most other nodes' addresses.
     case address
-    /// It has subscribers, and cannot write its outbox.
+    /// It has subscribers, and cannot write its inbox.
     case disk
 }

@@ -20,7 +20,7 @@ package struct NodeState: Sendable {
     var duplicateName: DuplicateName?
 
     // The faults. See `FaultDetector`.
-    /// Whether the shell should make a test write every second, because this node or a peer cannot write its outbox.
+    /// Whether the shell should make a test write every second, because this node or a peer cannot write its inbox.
     package var wantsDiskCheck = false
     /// The cause of the `wechat` fault.
     package var weChatFailure: FetchFailure?

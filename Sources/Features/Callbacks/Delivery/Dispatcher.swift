@@ -99,7 +99,7 @@ final class Dispatcher: Sendable {
 
     private func subscribersWithDueEvents(in source: Lane.Source) async -> Set<Subscriber.ID> {
         switch source {
-        case .disk: (try? await store.outbox.subscribersWithDueEvents()) ?? []
+        case .disk: (try? await store.inbox.subscribersWithDueEvents()) ?? []
         case .redis: (try? await store.reachableQueue?.subscribersWithDueEvents()) ?? []
         }
     }
@@ -179,7 +179,7 @@ final class Dispatcher: Sendable {
     private func claim(_ claim: Claim, from id: Subscriber.ID, in source: Lane.Source) async -> [StoredEvent] {
         let claimed: [StoredEvent]? =
             switch source {
-            case .disk: try? await store.outbox.claim(claim, from: id)
+            case .disk: try? await store.inbox.claim(claim, from: id)
             case .redis: try? await store.shared?.claim(claim, from: id)
             }
         let events = claimed ?? []

@@ -71,7 +71,7 @@ extension Alarm {
         return Alarm(message, name: subscriber.description, isUrgent: true)
     }
 
-    /// A node has been down for a minute, and its outbox holds events that are not in Redis.
+    /// A node has been down for a minute, and its inbox holds events that are not in Redis.
     package static func eventsStranded(_ node: NodeName, count: Int) -> Alarm {
         let message = Message(
             code: "events-waiting",
@@ -151,8 +151,8 @@ extension Alarm {
         return Alarm(message)
     }
 
-    /// The outbox is at least half full.
-    package static func outboxFilling(_ node: NodeName, percent: Int) -> Alarm {
+    /// The inbox is at least half full.
+    package static func inboxFilling(_ node: NodeName, percent: Int) -> Alarm {
         let message = Message(
             code: "inbox-filling",
             severity: .warning,
@@ -173,7 +173,7 @@ extension Alarm {
     }
 
     /// The node cannot store pushes, and so does not acknowledge them.
-    package static func outboxFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
+    package static func inboxFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
         let message = Message(
             code: "inbox-failing",
             severity: .critical,
@@ -188,17 +188,17 @@ extension Alarm {
             cause: .inboxCause(error)
         )
         // The name distinguishes this from the Redis alarms, which use the same code.
-        return Alarm(message, name: "outbox")
+        return Alarm(message, name: "inbox")
     }
 
-    /// A node restarted with a new outbox, and the old one held events that are not in Redis.
-    package static func outboxReplaced(_ node: NodeName, count: Int) -> Alarm {
+    /// A node restarted with a new inbox, and the old one held events that are not in Redis.
+    package static func inboxReplaced(_ node: NodeName, count: Int) -> Alarm {
         let message = Message(
             code: "events-lost",
             severity: .critical,
             summary: Localized(
-                en: "node \(node) started with a new outbox, and events were left in the old one (\(count))",
-                zh: "节点 \(node) 使用了新的 outbox.sqlite，旧文件里还有 \(count) 个事件没有投递"
+                en: "node \(node) started with a new inbox, and events were left in the old one (\(count))",
+                zh: "节点 \(node) 使用了新的 inbox.sqlite，旧文件里还有 \(count) 个事件没有投递"
             ),
             advice: Localized(
                 en: "if its old node.state directory still exists, start a node with it",
@@ -208,14 +208,14 @@ extension Alarm {
         return Alarm(message, name: node.rawValue, isUrgent: true)
     }
 
-    /// The node found a damaged or replaced outbox in the last hour, and recovered the readable events.
+    /// The node found a damaged or replaced inbox in the last hour, and recovered the readable events.
     package static func fileDamaged(_ node: NodeName) -> Alarm {
         let message = Message(
             code: "events-lost",
             severity: .critical,
             summary: Localized(
-                en: "outbox.sqlite on node \(node) was corrupted or replaced, so events may have been lost",
-                zh: "节点 \(node) 的 outbox.sqlite 已损坏或被替换，可能丢失了事件"
+                en: "inbox.sqlite on node \(node) was corrupted or replaced, so events may have been lost",
+                zh: "节点 \(node) 的 inbox.sqlite 已损坏或被替换，可能丢失了事件"
             ),
             advice: Localized(
                 en: """

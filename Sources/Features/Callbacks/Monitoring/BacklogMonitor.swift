@@ -30,8 +30,8 @@ final class BacklogMonitor: Sendable {
 
     private struct State {
         var own: NodeReport
-        /// The last outbox summary that was read successfully.
-        var summary: Outbox.Summary
+        /// The last inbox summary that was read successfully.
+        var summary: Inbox.Summary
         var overview = InboxOverview()
         var upNodes: Set<NodeName> = []
         /// When each entry in `own.unreachable` expires.
@@ -63,7 +63,7 @@ final class BacklogMonitor: Sendable {
         self.store = store
         self.relay = relay
         self.keyring = keyring
-        state = Mutex(State(own: NodeReport(node: node), summary: Outbox.Summary(id: node.rawValue)))
+        state = Mutex(State(own: NodeReport(node: node), summary: Inbox.Summary(id: node.rawValue)))
     }
 
     /// The overview as of the last `refresh`.
@@ -132,7 +132,7 @@ final class BacklogMonitor: Sendable {
 
     private func exchangeReports() async {
         let time = state.withLock { $0.expiryClock.time(given: .now, at: .now) }
-        await readOutbox(at: time)
+        await readInbox(at: time)
         let diskError = store.diskError
         let (own, summary) = state.withLock { ($0.own, $0.summary) }
 
@@ -140,32 +140,32 @@ final class BacklogMonitor: Sendable {
         if let shared = store.shared {
             do {
                 let snapshot = try await shared.exchangeReports(
-                    outbox: summary.id,
+                    inbox: summary.id,
                     text: keyring.encryptReport(own.truncated),
                     at: time
                 )
-                let peers = await peers(in: snapshot, besides: PeerReport(outbox: summary.id, age: .zero, content: own))
+                let peers = await peers(in: snapshot, besides: PeerReport(inbox: summary.id, age: .zero, content: own))
                 overview = InboxOverview(own: own, peers: peers, redis: snapshot)
                 overview.knowsAllPeers = timeSinceFirstReading > PeerReport.staleAfter
                 overview.redis = InboxOverview.Usage(bytes: snapshot.bytes, maxBytes: shared.budget.eventBytes)
-                try? await store.outbox.retryNow(Self.emptiedQueues(of: own, in: snapshot))
+                try? await store.inbox.retryNow(Self.emptiedQueues(of: own, in: snapshot))
             } catch {
                 overview.redisError = error
             }
             store.setRedisReachable(overview.redisError == nil)
         }
-        overview.disk = InboxOverview.Usage(bytes: summary.bytes, maxBytes: store.outbox.maxBytes)
+        overview.disk = InboxOverview.Usage(bytes: summary.bytes, maxBytes: store.inbox.maxBytes)
         overview.upNodes = state.withLock { $0.upNodes }
         overview.diskError = diskError
         overview.damagedAt = summary.damagedAt
         state.withLock { $0.overview = overview }
     }
 
-    /// Updates this node's report from the outbox.
-    private func readOutbox(at time: Date) async {
+    /// Updates this node's report from the inbox.
+    private func readInbox(at time: Date) async {
         do throws(StoreError) {
-            try await store.outbox.expire(at: time)
-            let summary = try await store.outbox.summary()
+            try await store.inbox.expire(at: time)
+            let summary = try await store.inbox.summary()
             state.withLock { $0.summary = summary }
         } catch {
             store.setDiskError(store.diskError ?? error)
@@ -179,27 +179,27 @@ final class BacklogMonitor: Sendable {
     /// Decrypts the other nodes' reports, adjusts them for any data loss in Redis, and deletes obsolete ones.
     private func peers(in snapshot: SharedQueue.Snapshot, besides own: PeerReport) async -> [PeerReport] {
         let reports = snapshot.reports.compactMap { report in
-            keyring.decryptReport(report.text).map { PeerReport(outbox: report.outbox, age: report.age, content: $0) }
+            keyring.decryptReport(report.text).map { PeerReport(inbox: report.inbox, age: report.age, content: $0) }
         }
-        var peers = reports.filter { $0.outbox != own.outbox }
+        var peers = reports.filter { $0.inbox != own.inbox }
         if let last = state.withLock({ $0.lastReading }) {
             for peer in Self.correctedReports(since: last, reports: reports, losses: snapshot.losses) {
                 await publish(peer)
-                peers.removeAll { $0.outbox == peer.outbox }
+                peers.removeAll { $0.inbox == peer.inbox }
                 peers.append(peer)
             }
-            // Nodes cloned from the same state directory share an outbox id and overwrite each other's reports. The
+            // Nodes cloned from the same state directory share an inbox id and overwrite each other's reports. The
             // node whose name sorts last picks a new id.
-            let lastWriter = reports.first { $0.outbox == own.outbox }?.content.node
+            let lastWriter = reports.first { $0.inbox == own.inbox }?.content.node
             if let lastWriter, lastWriter < own.content.node, state.withLock({ $0.upNodes.contains(lastWriter) }) {
-                try? await store.outbox.renewID()
+                try? await store.inbox.renewID()
             }
         }
 
-        let nodesWithOutbox = (peers + [own]).filter { !$0.isStale && $0.hasOutbox }.map(\.content.node)
+        let nodesWithInbox = (peers + [own]).filter { !$0.isStale && $0.hasInbox }.map(\.content.node)
         var current: [PeerReport] = []
         for var peer in peers {
-            peer.isReplaced = peer.isStale && nodesWithOutbox.contains(peer.content.node)
+            peer.isReplaced = peer.isStale && nodesWithInbox.contains(peer.content.node)
             if peer.isReplaced, peer.content.unqueuedCount > 0, peer.content.lostAt == nil {
                 peer.content.lostAt = .now
                 await publish(peer)
@@ -232,7 +232,7 @@ final class BacklogMonitor: Sendable {
         // After a flush or a restored backup, this node's own report is missing or older than the one it published.
         let expectedTime = last.own.content.updatedAt - rollbackTolerance
         let hasLostEverything = !reports.contains {
-            $0.outbox == last.own.outbox && $0.content.updatedAt >= expectedTime
+            $0.inbox == last.own.inbox && $0.content.updatedAt >= expectedTime
         }
         let lostQueues = last.snapshot.queues.filter { subscriber, _ in
             let isDeleted = losses[subscriber] != nil && losses[subscriber] != last.snapshot.losses[subscriber]
@@ -240,8 +240,8 @@ final class BacklogMonitor: Sendable {
         }
         guard hasLostEverything || !lostQueues.isEmpty else { return [] }
 
-        let fresh = reports.filter { !$0.isStale }.map(\.outbox)
-        return last.peers.filter { !fresh.contains($0.outbox) }.map { peer in
+        let fresh = reports.filter { !$0.isStale }.map(\.inbox)
+        return last.peers.filter { !fresh.contains($0.inbox) }.map { peer in
             var peer = peer.afterLosing(lostQueues)
             peer.age += .now - last.at + PeerReport.staleAfter
             return peer
@@ -249,12 +249,12 @@ final class BacklogMonitor: Sendable {
     }
 
     private func delete(_ peer: PeerReport) async {
-        try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: ""))
+        try? await store.shared?.replace(.init(inbox: peer.inbox, age: peer.age, text: ""))
     }
 
     private func publish(_ peer: PeerReport) async {
         try? await store.shared?.replace(
-            .init(outbox: peer.outbox, age: peer.age, text: keyring.encryptReport(peer.content))
+            .init(inbox: peer.inbox, age: peer.age, text: keyring.encryptReport(peer.content))
         )
     }
 
@@ -320,7 +320,7 @@ final class BacklogMonitor: Sendable {
 
         var hasDiscarded = false
         for (request, subscriber) in requests where own.discarded[request] == nil {
-            guard let count = try? await store.outbox.discard(subscriber) else { continue }
+            guard let count = try? await store.inbox.discard(subscriber) else { continue }
             state.withLock { $0.own.discarded[request, default: 0] += count }
             hasDiscarded = true
         }

@@ -17,18 +17,18 @@ extension InboxOverview {
     /// Keeps the console readable when many subscribers fail at once.
     static let maxAlarms = 20
 
-    /// Returns the alarms for this node's outbox, most serious first.
+    /// Returns the alarms for this node's inbox, most serious first.
     func diskAlarms(on node: NodeName, at now: Date) -> [Alarm] {
         var alarms: [Alarm] = []
         if let diskError {
-            alarms.append(.outboxFailing(node, diskError))
+            alarms.append(.inboxFailing(node, diskError))
         }
         if Self.isWithin(Self.lossAlarmDuration, damagedAt, of: now) {
             alarms.append(.fileDamaged(node))
         }
         let percent = disk.maxBytes > 0 ? disk.bytes * 100 / disk.maxBytes : 0
         if percent >= Self.alarmThresholdPercent {
-            alarms.append(.outboxFilling(node, percent: percent))
+            alarms.append(.inboxFilling(node, percent: percent))
         }
         return alarms
     }
@@ -39,11 +39,11 @@ extension InboxOverview {
         return holders.prefix(maxAlarms).map { .eventsStranded($0.name, count: $0.unqueuedEvents) }
     }
 
-    /// Returns the alarms for replaced outboxes and configured subscribers, most serious first.
+    /// Returns the alarms for replaced inboxes and configured subscribers, most serious first.
     func eventAlarms(in directory: Directory, at now: Date) -> [Alarm] {
         var alarms: [Alarm] = []
         for peer in peers where peer.isReplaced && peer.content.unqueuedCount > 0 {
-            alarms.append(.outboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
+            alarms.append(.inboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
         }
         for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
             guard let subscriber = directory.subscriber(id) else { continue }

@@ -22,11 +22,11 @@ package struct InboxOverview: Sendable {
         package var maxBytes = 0
     }
 
-    /// This node's outbox.
+    /// This node's inbox.
     package var disk = Usage()
     /// Nil on a single node, and while Redis is unavailable.
     package var redis: Usage?
-    /// The current outbox error, if any.
+    /// The current inbox error, if any.
     package var diskError: StoreError?
     /// The error from reading Redis, if any.
     ///
@@ -37,7 +37,7 @@ package struct InboxOverview: Sendable {
     /// The number of events across the cluster that are on disk but not in Redis.
     package private(set) var unqueuedCount = 0
 
-    /// When this node last found its outbox damaged or replaced.
+    /// When this node last found its inbox damaged or replaced.
     var damagedAt: Date?
     var peers: [PeerReport] = []
     /// The members that are up in the node's view of the cluster.

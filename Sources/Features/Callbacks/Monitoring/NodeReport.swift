@@ -5,7 +5,7 @@ import KeeperCore
 
 /// What one node knows about a subscriber's events.
 struct QueueReport: Codable, Equatable, Sendable {
-    /// The number of rows in the node's outbox, including delivered events that it has not seen a receipt for.
+    /// The number of rows in the node's inbox, including delivered events that it has not seen a receipt for.
     var heldCount = 0
     /// The number of rows that are not in Redis.
     var unqueuedCount = 0
@@ -31,7 +31,7 @@ package struct DatedFailure: Codable, Equatable, Sendable {
     package let at: Date
 }
 
-/// The outbox status that each node publishes to Redis every second.
+/// The inbox status that each node publishes to Redis every second.
 struct NodeReport: Codable, Equatable, Sendable {
     /// The maximum number of queues in a published report (see `truncated`).
     static let maxPublishedQueues = 256
@@ -46,12 +46,12 @@ struct NodeReport: Codable, Equatable, Sendable {
     var discarded: [UInt64: Int] = [:]
     /// When the report was updated, according to the node's clock.
     var updatedAt = Date(unixMilliseconds: 0)
-    /// When another node noticed that this outbox had been replaced while it still held unqueued events.
+    /// When another node noticed that this inbox had been replaced while it still held unqueued events.
     var lostAt: Date?
 
     var unqueuedCount: Int { queues.values.map(\.unqueuedCount).reduce(0, +) }
 
-    /// Updates the counts from the outbox, keeping the last three days of delivery failures.
+    /// Updates the counts from the inbox, keeping the last three days of delivery failures.
     mutating func update(from stored: [Subscriber.ID: QueueReport], fullQueues: Set<Subscriber.ID>, at now: Date) {
         let previous = queues
         queues = stored
@@ -84,22 +84,22 @@ struct NodeReport: Codable, Equatable, Sendable {
 struct PeerReport: Sendable {
     static let staleAfter = Duration.seconds(5)
 
-    let outbox: String
+    let inbox: String
     /// The report's age, according to Redis's clock.
     var age: Duration
     var content: NodeReport
-    /// Whether the node restarted with a different outbox, abandoning the events in this one.
+    /// Whether the node restarted with a different inbox, abandoning the events in this one.
     var isReplaced = false
 
     /// Whether the report is no longer being updated.
     ///
-    /// Its node may still be up, for example with another outbox.
+    /// Its node may still be up, for example with another inbox.
     var isStale: Bool { age >= Self.staleAfter }
 
-    /// Whether the node was able to read its outbox.
+    /// Whether the node was able to read its inbox.
     ///
-    /// If not, it publishes under its own name instead of the outbox id.
-    var hasOutbox: Bool { outbox != content.node.rawValue }
+    /// If not, it publishes under its own name instead of the inbox id.
+    var hasInbox: Bool { inbox != content.node.rawValue }
 
     /// Whether the report can be deleted.
     ///

@@ -49,7 +49,7 @@ struct InboxDocument: Encodable {
 
     private static let maxRows = 1000
 
-    /// How much of `node.inbox-size` this node's outbox uses.
+    /// How much of `node.inbox-size` this node's inbox uses.
     let bytes: Int
     let maxBytes: Int
     /// How much of the Redis budget the queues use.

@@ -7,7 +7,7 @@ import Threads
 
 /// Keeps each event on this node's disk until it is delivered, and shares it through Redis where possible.
 ///
-/// This is a transactional outbox. A row is offered to Redis, and the reply decides what happens to it:
+/// Each row in the inbox is offered to Redis, and the reply decides what happens to it:
 ///
 /// - Redis has a receipt: the row is deleted.
 /// - Redis has queued the event: the row stays, and `Relay` checks on it until one of the other cases applies.
@@ -20,7 +20,7 @@ final class EventStore: Sendable {
         var claims: Set<StoredEvent.Key> = []
         var diskError: StoreError?
         var isRedisReachable = true
-        var isOutboxReencrypted = false
+        var isInboxReencrypted = false
     }
 
     /// How long a push waits for Redis.
@@ -28,31 +28,31 @@ final class EventStore: Sendable {
     /// This leaves most of WeChat's five-second timeout for the disk write and the subscriber's reply.
     private static let redisTimeout = Duration.milliseconds(500)
 
-    let outbox: Outbox
+    let inbox: Inbox
     /// Nil on a single node.
     let shared: SharedQueue?
     private let keyring: Keyring
     private let directory: CurrentDirectory
-    private let additions: Batcher<(arrival: Arrival, isOffered: Bool), Result<Outbox.Addition, StoreError>>
-    private let diskChanges: Batcher<[Outbox.Change], Void>
+    private let additions: Batcher<(arrival: Arrival, isOffered: Bool), Result<Inbox.Addition, StoreError>>
+    private let diskChanges: Batcher<[Inbox.Change], Void>
     private let redisSettlements: Batcher<[Settlement], Void>
     private let state = Mutex(State())
 
-    init(outbox: Outbox, shared: SharedQueue?, keyring: Keyring, directory: CurrentDirectory) {
-        self.outbox = outbox
+    init(inbox: Inbox, shared: SharedQueue?, keyring: Keyring, directory: CurrentDirectory) {
+        self.inbox = inbox
         self.shared = shared
         self.keyring = keyring
         self.directory = directory
         additions = Batcher { batch in
             do throws(StoreError) {
-                return try await outbox.add(batch).map { .success($0) }
+                return try await inbox.add(batch).map { .success($0) }
             } catch {
                 return batch.map { _ in .failure(error) }
             }
         }
         // Errors are safe to ignore here, because the rows become due again. At worst, an event is delivered twice.
         diskChanges = Batcher { batch in
-            try? await outbox.apply(Array(batch.joined()))
+            try? await inbox.apply(Array(batch.joined()))
             return batch.map { _ in }
         }
         redisSettlements = Batcher { batch in
@@ -74,7 +74,7 @@ final class EventStore: Sendable {
     func testDisk() async -> Bool {
         let previous = diskError
         do {
-            try await outbox.testWrite(needsHeadroom: previous != nil && previous != .timedOut)
+            try await inbox.testWrite(needsHeadroom: previous != nil && previous != .timedOut)
         } catch {
             setDiskError(error)
             return false
@@ -98,10 +98,10 @@ final class EventStore: Sendable {
     /// Re-encrypts all rows with the current secret, so that old secrets can be removed from the configuration.
     ///
     /// New rows use the current secret anyway, so this does nothing once it has succeeded.
-    func reencryptOutbox() async throws(StoreError) {
-        guard keyring.secondary != nil, !state.withLock({ $0.isOutboxReencrypted }) else { return }
-        try await outbox.reencrypt(with: keyring)
-        state.withLock { $0.isOutboxReencrypted = true }
+    func reencryptInbox() async throws(StoreError) {
+        guard keyring.secondary != nil, !state.withLock({ $0.isInboxReencrypted }) else { return }
+        try await inbox.reencrypt(with: keyring)
+        state.withLock { $0.isInboxReencrypted = true }
     }
 
     // MARK: Pushes
@@ -111,7 +111,7 @@ final class EventStore: Sendable {
     /// If the result is `claimed`, deliver the event to the replier and call `settle`.
     func store(_ arrival: Arrival) async -> Arrival.Outcome? {
         var queue = acceptingQueue
-        // Check the signature before writing to disk. Otherwise a crash could leave a forged event in the outbox.
+        // Check the signature before writing to disk. Otherwise a crash could leave a forged event in the inbox.
         if let signature = arrival.signature {
             do {
                 let isUnused = try await queue?.use(signature, before: .now + Self.redisTimeout)
@@ -170,7 +170,7 @@ final class EventStore: Sendable {
         )
         let statuses = zip(events, reply ?? events.map { _ in .missing })
 
-        var changes: [Outbox.Change] = []
+        var changes: [Inbox.Change] = []
         for (event, status) in statuses where status == .missing {
             changes.append(.markNotOffered(event.key))
             if event.subscriber == arrival.replier {
@@ -191,7 +191,7 @@ final class EventStore: Sendable {
         let reply = try? await queue.offer(events.map(keyring.reencrypted), subscriberCount: subscriberCount)
         guard let statuses = reply else { return events }
 
-        var changes: [Outbox.Change] = []
+        var changes: [Inbox.Change] = []
         var rejected: [StoredEvent] = []
         for (event, status) in zip(events, statuses) {
             let backoff = StoredEvent.backoff(receivedAt: event.receivedAt, now: .now)
@@ -232,14 +232,14 @@ final class EventStore: Sendable {
 
     /// Writes settlements to both the disk and Redis, because either may hold a copy of the event.
     private func record(_ settlements: [Settlement]) async {
-        async let onDisk: Void = apply(settlements.map(Outbox.Change.settle))
+        async let onDisk: Void = apply(settlements.map(Inbox.Change.settle))
         if reachableQueue != nil {
             await redisSettlements.submit(settlements)
         }
         await onDisk
     }
 
-    private func apply(_ changes: [Outbox.Change]) async {
+    private func apply(_ changes: [Inbox.Change]) async {
         guard !changes.isEmpty else { return }
         await diskChanges.submit(changes)
     }
@@ -252,14 +252,14 @@ final class EventStore: Sendable {
     ///
     /// In a cluster, events are claimed only from Redis, because the client may acknowledge them on any node.
     func claimForClient(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
-        guard let shared else { return try await outbox.claim(claim, from: subscriber) }
+        guard let shared else { return try await inbox.claim(claim, from: subscriber) }
         return try await shared.claim(claim, from: subscriber)
     }
 
     func acknowledge(_ ids: [String], for subscriber: Subscriber.ID) async throws(StoreError) {
         guard let shared else {
             let keys = ids.map { StoredEvent.Key(subscriber: subscriber, id: $0) }
-            return try await outbox.apply(keys.map { .settle(.delivered($0)) })
+            return try await inbox.apply(keys.map { .settle(.delivered($0)) })
         }
         try await shared.acknowledge(ids, for: subscriber)
     }

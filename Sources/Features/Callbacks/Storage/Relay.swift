@@ -2,7 +2,7 @@ import FoundationEssentials
 import KeeperConfiguration
 import Synchronization
 
-/// Reconciles the outbox with Redis by checking offered rows and offering the rest.
+/// Reconciles the inbox with Redis by checking offered rows and offering the rest.
 ///
 /// This is the only recovery path. It handles a flush, a restart, a failover, an eviction, a restored backup, and
 /// a single node joining a cluster.
@@ -29,7 +29,7 @@ final class Relay: Sendable {
     func reconcile(unreadable: Set<Subscriber.ID>) async {
         while !Task.isCancelled, await checkBatch(unreadable: unreadable) {}
 
-        guard store.acceptingQueue != nil, let due = try? await store.outbox.subscribersWithDueEvents() else {
+        guard store.acceptingQueue != nil, let due = try? await store.inbox.subscribersWithDueEvents() else {
             return rejectedAt.withLock { $0 = [:] }
         }
         for subscriber in due.union(fullQueues) where !isPaused(subscriber) {
@@ -40,7 +40,7 @@ final class Relay: Sendable {
 
     /// Returns whether more rows may be due.
     private func checkBatch(unreadable: Set<Subscriber.ID>) async -> Bool {
-        guard let rows = try? await store.outbox.dueChecks(limit: Self.checkBatchSize), !rows.isEmpty else {
+        guard let rows = try? await store.inbox.dueChecks(limit: Self.checkBatchSize), !rows.isEmpty else {
             return false
         }
         let keys = rows.map(\.key)
@@ -49,12 +49,12 @@ final class Relay: Sendable {
         try? await store.reachableQueue?.withdraw(keys.filter { directory.value.subscriber($0.subscriber) == nil })
         let reply = try? await store.reachableQueue?.statuses(of: keys)
 
-        let changes = zip(rows, reply ?? rows.map { _ in .missing }).map { row, status -> Outbox.Change in
+        let changes = zip(rows, reply ?? rows.map { _ in .missing }).map { row, status -> Inbox.Change in
             if status == .done { return .settle(.delivered(row.key)) }
             if status == .missing || unreadable.contains(row.key.subscriber) { return .markNotOffered(row.key) }
             return .markOffered(row.key, checkAfter: StoredEvent.backoff(receivedAt: row.receivedAt, now: .now))
         }
-        guard (try? await store.outbox.apply(changes)) != nil else { return false }
+        guard (try? await store.inbox.apply(changes)) != nil else { return false }
         return rows.count == Self.checkBatchSize
     }
 
@@ -64,10 +64,10 @@ final class Relay: Sendable {
         guard directory.value.subscriber(subscriber) != nil else { return true }
 
         let claim = Claim(limit: Self.offerBatchSize, first: .retries)
-        while !Task.isCancelled, let events = try? await store.outbox.claim(claim, from: subscriber), !events.isEmpty {
+        while !Task.isCancelled, let events = try? await store.inbox.claim(claim, from: subscriber), !events.isEmpty {
             let rejected = await store.offerReturningRejected(events)
             if !rejected.isEmpty {
-                try? await store.outbox.apply(rejected.map { .settle(.postponed($0.key, by: .zero)) })
+                try? await store.inbox.apply(rejected.map { .settle(.postponed($0.key, by: .zero)) })
                 return false
             }
         }

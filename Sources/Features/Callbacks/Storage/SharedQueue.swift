@@ -9,7 +9,7 @@ import Synchronization
 /// The Redis queues that nodes use to share deliveries and serve pull subscribers.
 ///
 /// The queues are implemented in `queue.lua`, and are small and disposable. A full queue rejects new events rather than
-/// evicting old ones, and the nodes' outboxes refill whatever Redis loses. Each method runs at most once, and may have
+/// evicting old ones, and the nodes' inboxes refill whatever Redis loses. Each method runs at most once, and may have
 /// taken effect if it times out.
 package final class SharedQueue: Sendable {
     /// An event's status in Redis.
@@ -32,7 +32,7 @@ package final class SharedQueue: Sendable {
         }
 
         struct Report {
-            let outbox: String
+            let inbox: String
             /// The report's age, according to Redis's clock.
             let age: Duration
             let text: String
@@ -89,7 +89,7 @@ package final class SharedQueue: Sendable {
         do {
             _ = try await queue.offer([event], note: "check", subscriberCount: 1)
             _ = try await queue.claim(Claim(limit: 1), from: subscriber)
-            _ = try await queue.exchangeReports(outbox: "check", text: "", at: .now)
+            _ = try await queue.exchangeReports(inbox: "check", text: "", at: .now)
             try await queue.settle([.delivered(event.key)])
         } catch {
             failure = error
@@ -219,8 +219,8 @@ package final class SharedQueue: Sendable {
     /// Publishes this node's report, drops expired events, and reads the state of the cluster.
     ///
     /// An event must have expired both at `time` and by Redis's clock, because either may be wrong.
-    func exchangeReports(outbox: String, text: String, at time: Date) async throws(StoreError) -> Snapshot {
-        let reply = try await run("exchangeReports", [outbox, text, "\(time.unixMilliseconds)"])
+    func exchangeReports(inbox: String, text: String, at time: Date) async throws(StoreError) -> Snapshot {
+        let reply = try await run("exchangeReports", [inbox, text, "\(time.unixMilliseconds)"])
         var snapshot = Snapshot(bytes: reply[0].number)
         for row in reply[1].elements {
             guard let subscriber = Subscriber.ID(queueName: row[0].text) else { continue }
@@ -230,7 +230,7 @@ package final class SharedQueue: Sendable {
             )
         }
         snapshot.reports = reply[2].elements.map { row in
-            Snapshot.Report(outbox: row[0].text, age: .milliseconds(row[1].number), text: row[2].text)
+            Snapshot.Report(inbox: row[0].text, age: .milliseconds(row[1].number), text: row[2].text)
         }
         for row in reply[3].elements {
             guard let subscriber = Subscriber.ID(queueName: row[0].text) else { continue }
@@ -242,7 +242,7 @@ package final class SharedQueue: Sendable {
     /// Rewrites a stale report, or deletes it if the text is empty.
     func replace(_ report: Snapshot.Report) async throws(StoreError) {
         let staleAfter = "\(PeerReport.staleAfter.milliseconds)"
-        try await run("replaceReport", [report.outbox, "\(report.age.milliseconds)", report.text, staleAfter])
+        try await run("replaceReport", [report.inbox, "\(report.age.milliseconds)", report.text, staleAfter])
     }
 
     /// Returns the notes for the last 100 events, newest first.

@@ -386,10 +386,10 @@ local function recentLosses()
   return rows
 end
 
-function scripts.exchangeReports(outbox, text, nodeTime)
+function scripts.exchangeReports(inbox, text, nodeTime)
   if redis.call('HLEN', reportsKey) > MAX_REPORTS then redis.call('UNLINK', reportsKey) end
   local reports = nodeReports()
-  redis.call('HSET', reportsKey, outbox, digits(now) .. ' ' .. text)
+  redis.call('HSET', reportsKey, inbox, digits(now) .. ' ' .. text)
   for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, MAX_AGE / 1000) end
   local queues = largestQueues(tonumber(nodeTime))
   local losses = recentLosses()
@@ -397,11 +397,11 @@ function scripts.exchangeReports(outbox, text, nodeTime)
 end
 
 -- Leaves a recent report unchanged, because the node may have restarted in the meantime.
-function scripts.replaceReport(outbox, age, text, staleAfter)
-  local time = (redis.call('HGET', reportsKey, outbox) or ''):match('^%d+')
+function scripts.replaceReport(inbox, age, text, staleAfter)
+  local time = (redis.call('HGET', reportsKey, inbox) or ''):match('^%d+')
   if time and now - time < tonumber(staleAfter) then return 0 end
-  if text == '' then return redis.call('HDEL', reportsKey, outbox) end
-  return redis.call('HSET', reportsKey, outbox, digits(now - age) .. ' ' .. text)
+  if text == '' then return redis.call('HDEL', reportsKey, inbox) end
+  return redis.call('HSET', reportsKey, inbox, digits(now - age) .. ' ' .. text)
 end
 
 function scripts.names()

@@ -5,14 +5,14 @@ import KeeperConfiguration
 import KeeperCore
 import Storage
 
-/// The events that this node has acknowledged to WeChat, in `outbox.sqlite`, with one row for each subscriber.
+/// The events that this node has acknowledged to WeChat, in `inbox.sqlite`, with one row for each subscriber.
 ///
 /// A row stays until its delivery is confirmed, or until it is discarded or dropped at this node's limits. An *offered*
 /// row is assumed to be in Redis, and becomes due when it is time to verify that. Any other row is due when it should
 /// be delivered or offered.
 ///
 /// Every method times out after three seconds. An operation that timed out may still take effect.
-struct Outbox: Sendable {
+struct Inbox: Sendable {
     enum Change: Sendable {
         /// `delivered` replaces the row with a receipt. `postponed` does not affect an offered row.
         case settle(Settlement)
@@ -90,7 +90,7 @@ struct Outbox: Sendable {
     /// The file is opened or created by the first command.
     init(folder: String, maxBytes: Int) {
         self.maxBytes = maxBytes
-        database = NodeDatabase(name: "outbox.sqlite", in: folder, migrations: [Self.schema], salvage: Self.salvage)
+        database = NodeDatabase(name: "inbox.sqlite", in: folder, migrations: [Self.schema], salvage: Self.salvage)
     }
 
     var exists: Bool { database.exists }
