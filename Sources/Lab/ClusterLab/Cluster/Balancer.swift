@@ -72,8 +72,8 @@ package enum Balancer: String, CaseIterable, Sendable {
 
         // Here the nodes share an address and differ in their ports. The lines for node a serve as the template.
         text.replace("10.0.0.11", with: "127.0.0.1")
-        text.replace(/\n +server [bc]\b.*/, with: "")
-        return text.replacing(/\n +server a\b.*/) { match in
+        text.replace(/\n +(?:server |use_backend .*\/)[bc]\b.*/, with: "")
+        return text.replacing(/\n +(?:server |use_backend .*\/)a\b.*/) { match in
             let lines = cluster.nodes.map { node in
                 String(match.output)
                     .replacing("server a", with: "server \(node.name)")
