@@ -11,9 +11,9 @@
 #   sdks             8 *        Includes the alert rules, which must fire in a real Prometheus.
 #   costs            3 *        Bounds on the time and memory that hostile input and floods take. Run it on its own.
 #   worlds           3 *        10,000 simulated worlds of each kind.
-#   drills          17          Every drill, behind HAProxy. A slow takeover fails it, so run it on its own.
+#   drills          19          Every drill, behind HAProxy. A slow takeover fails it, so run it on its own.
 #   drills-nginx     6          The same behind nginx and over TLS, without the drills that need health checks.
-#   drills-tcp      10          The drills with degraded nodes, behind a TCP balancer that only checks /readyz.
+#   drills-tcp      11          The drills with degraded nodes, behind a TCP balancer that only checks /readyz.
 #   storm            6          Five minutes of random faults, with a new seed each time.
 #   storm-sentinel   6
 #   storm-cluster    6          The same on Redis Cluster.
@@ -42,7 +42,7 @@ export WXKEEPER_PROGRAM=$PWD/.build/release/wxkeeper
 run_step() {
     case $1 in
     build) build ;;
-    modules) WXKEEPER_LONG=1 deploy/scripts/run-tests.sh computing modules ;;
+    modules) WXKEEPER_LONG=1 deploy/scripts/run-tests.sh computing stores modules ;;
     cluster | callbacks | sdks) WXKEEPER_LONG=1 deploy/scripts/run-tests.sh "$1" ;;
     costs) deploy/scripts/run-tests.sh costs ;;
     worlds) run_worlds ;;

@@ -61,7 +61,7 @@ jobs:
       fail-fast: false
       matrix:
         # deploy/scripts/run-tests.sh defines these.
-        group: [computing, modules, cluster, callbacks, storm, sdks, lint]
+        group: [computing, stores, storm, modules, cluster, callbacks, sdks, lint]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     container:

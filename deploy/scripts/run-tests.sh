@@ -4,28 +4,32 @@
 #   deploy/scripts/run-tests.sh GROUP...
 #
 #   computing    The core, the simulated worlds and the repository's own rules.
+#   stores       The stores, against every kind of Redis.
+#   storm        One minute of every load under random faults.
 #   modules      Everything that is in no other group: tests with sockets, a Redis or a single node.
 #   cluster      Clusters of real processes: the acceptance suite, some of the drills, and more.
 #   callbacks    Clusters that deliver callbacks, and the demo.
-#   storm        One minute of every load under random faults.
 #   sdks         Programs in other languages, a browser and Prometheus against a cluster. Installs them first.
 #   lint         The linters for Swift, the scripts and the deployment files. Installs them first.
 #   costs        Bounds on time, CPU and memory, also under hostile input. Needs a release build and a quiet machine.
 #
-#   standard     The first five.
+#   standard     The first six.
 #   all          All but costs.
 #
-# The groups run one at a time, because CPU-bound tests would starve those that wait for a server.
+# The first three run together: stores and storm mostly wait, and computing uses the CPU that they leave. The others
+# run one at a time, because they would starve each other.
 # WXKEEPER_TEST_WIDTH sets how many tests of a group run at once. The default depends on the cores, and is 5 for two.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 
 # The matrix in .github/workflows/test.yml has a job for each of these.
-standard_groups=(computing modules cluster callbacks storm)
+concurrent_groups=(computing stores storm)
+standard_groups=("${concurrent_groups[@]}" modules cluster callbacks)
 all_groups=("${standard_groups[@]}" sdks lint)
 
 # These match test ids, which look like Module.Suite/function().
 computing='^(KeeperCore|ClusterSimulation|Tidy)Tests\.'
+stores='^StoreFixtures\.StoreTests'
 cluster='^ClusterTests\.'
 callbacks='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests|IsolationTests|LabTests/demo)'
 storm='^ClusterTests\.StormTests'
@@ -41,8 +45,9 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=${WXKEEPER_TEST_WIDTH:-$de
 
 run_group() {
     case $1 in
-    computing) run_tests --filter "$computing" ;;
-    modules) run_tests --skip "$computing" --skip "$cluster" --skip "$sdks" --skip "$costs" ;;
+    computing) niceness=19 run_tests --filter "$computing" ;;
+    stores) run_tests --filter "$stores" --skip "$costs" ;;
+    modules) run_tests --skip "$computing" --skip "$stores" --skip "$cluster" --skip "$sdks" --skip "$costs" ;;
     cluster) run_tests --filter "$cluster" --skip "$callbacks" --skip "$storm" --skip "$costs" ;;
     callbacks) run_tests --filter "$callbacks" --skip "$costs" ;;
     storm) run_tests --filter "$storm" ;;
@@ -62,8 +67,20 @@ run_tests() {
     if [[ -v WXKEEPER_LONG ]]; then
         limit=2h
     fi
-    timeout --foreground --signal=KILL "$limit" stdbuf --output=L \
+    timeout --foreground --signal=KILL "$limit" nice -n "${niceness:-0}" stdbuf --output=L \
         .build/debug/wxkeeperPackageTests.xctest --testing-library swift-testing "$@"
+}
+
+# Runs a group, and leaves its log, its result and its duration in $logs.
+record_group() {
+    local start=$SECONDS result=ok
+    echo "==> $1"
+    run_group "$1" 2>&1 | tee "$logs/$1.log" || result=FAILED
+    echo "$result $((SECONDS - start))" >"$logs/$1.result"
+}
+
+is_concurrent() {
+    [[ " ${concurrent_groups[*]} " == *" $1 "* ]]
 }
 
 # Several tests count today's usage on real nodes, and those counters reset at midnight Beijing time (UTC+8).
@@ -87,8 +104,9 @@ print_row() {
     printf '%-12s %-8s %7s %7s %8s %8s\n' "$@"
 }
 
+# Fails if any group has failed.
 print_summary() {
-    local group outcome counts
+    local group outcome counts result seconds failed_groups=()
     echo
     print_row group result passed failed skipped seconds
     for group in "${groups[@]}"; do
@@ -96,7 +114,11 @@ print_summary() {
         for outcome in passed failed skipped; do
             counts+=("$(tests_that "$outcome" "$group" | wc --lines)")
         done
-        print_row "$group" "${results[$group]}" "${counts[@]}" "${durations[$group]}"
+        read -r result seconds <"$logs/$group.result" || result=FAILED
+        print_row "$group" "$result" "${counts[@]}" "${seconds:-}"
+        if [[ $result != ok ]]; then
+            failed_groups+=("$group")
+        fi
     done
 
     for group in "${failed_groups[@]}"; do
@@ -104,6 +126,7 @@ print_summary() {
         tests_that failed "$group"
     done
     printf '\n%d of %d groups passed in %d seconds.\n' $((${#groups[@]} - ${#failed_groups[@]})) ${#groups[@]} "$SECONDS"
+    ((${#failed_groups[@]} == 0))
 }
 
 groups=()
@@ -123,21 +146,18 @@ done
 # Without this, Ctrl-C could count as the failure of one group, and start the next.
 trap 'exit 130' INT
 
-declare -A results durations
-failed_groups=()
 mkdir -p "$logs"
 for group in "${groups[@]}"; do
-    wait_if_near_midnight
-    echo "==> $group"
-    start=$SECONDS
-    if run_group "$group" 2>&1 | tee "$logs/$group.log"; then
-        results[$group]=ok
+    rm -f "$logs/$group.result"
+    if is_concurrent "$group"; then
+        wait_if_near_midnight
+        record_group "$group" &
     else
-        results[$group]=FAILED
-        failed_groups+=("$group")
+        wait
+        wait_if_near_midnight
+        record_group "$group"
     fi
-    durations[$group]=$((SECONDS - start))
 done
+wait
 
 print_summary
-((${#failed_groups[@]} == 0))

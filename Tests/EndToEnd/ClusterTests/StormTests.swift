@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Runs on its own, in the `storm` group of run-tests.sh.
+/// Runs in the `storm` group of run-tests.sh.
 @Suite struct StormTests {
     @Test func everyGuaranteeHoldsInAOneMinuteStorm() async throws {
         let arguments = ["drill", "storm", "--seed", "1", "--duration", "1m", "--long-timeouts"]
