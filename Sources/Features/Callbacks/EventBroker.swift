@@ -419,6 +419,10 @@ package final class EventBroker: Sendable {
                 host.recordDiskCheck(isWritable: true)
             } else if !hasTested || store.diskError != nil || host.state.wantsDiskCheck {
                 hasTested = true
+                // A test on a disk that hangs takes seconds to fail, which would keep the node in service for too long.
+                if store.diskError == .timedOut {
+                    host.recordDiskCheck(isWritable: false)
+                }
                 host.recordDiskCheck(isWritable: await store.testDisk())
             }
         } while await Task.pause(for: Self.roundPeriod)
