@@ -48,10 +48,9 @@ enum DrillPhrase {
 
     static let steppingDown = Localized(en: "asked the leader to step down", zh: "请求切换 leader")
 
-    static let stepDownSkipped = Localized(
-        en: "the step-down was skipped, because reads were already failing",
-        zh: "切换前就有读取失败，因此没有切换 leader"
-    )
+    static func stepDownSkipped(because obstacle: Localized) -> Localized {
+        Localized(en: "the step-down was skipped: \(obstacle)", zh: "没有切换 leader：\(obstacle)")
+    }
 
     static func stepDownFailed(_ reason: String) -> Localized {
         Localized(en: "the step-down failed: \(verbatim: reason)", zh: "切换 leader 失败：\(verbatim: reason)")

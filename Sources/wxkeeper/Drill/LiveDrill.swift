@@ -24,7 +24,10 @@ final class LiveDrill: Sendable {
     private static let statusPeriod = Duration.seconds(1)
     private static let pollTimeout = Duration.seconds(3)
     private static let progressPeriod = Duration.seconds(5)
-    private static let timeBeforeStepDown = Duration.seconds(2)
+    /// Long enough for the nodes to report a link between them that broke just before the drill.
+    ///
+    /// The step-down could otherwise elect a leader that no report can reach.
+    private static let timeBeforeStepDown = Duration.seconds(11)
     /// With the default timeouts, a new leader that wants to fetch a token has done so by then.
     private static let timeAfterStepDown = Duration.seconds(8)
     /// How long to wait for a leader at the end, in case a takeover is in progress.
@@ -104,8 +107,8 @@ final class LiveDrill: Sendable {
     private func stepDown() async {
         await wait(for: Self.timeBeforeStepDown, orUntil: { $0.failedReads > 0 })
         guard !Task.isCancelled else { return }
-        guard recording.withLock({ $0.failedReads == 0 }) else {
-            record { $0.error = DrillPhrase.stepDownSkipped }
+        if let obstacle = recording.withLock({ $0.obstacle }) {
+            record { $0.error = DrillPhrase.stepDownSkipped(because: obstacle) }
             return
         }
 

@@ -22,17 +22,25 @@ package struct LiveRecording: Sendable {
     private(set) var lease = LeaseTracker()
     private(set) var rotations = RotationTracker()
     private(set) var statusSeenAt = Duration.zero
+    private var latestStatus: ClusterStatus
     private var runningNodes: Set<String>
     private var nodesWithoutRedis: Set<String> = []
     private var notedFailures: Set<Localized> = []
 
     package init(startingWith status: ClusterStatus) {
         initialStatus = status
+        latestStatus = status
         runningNodes = Set(status.nodes.map(\.name))
         add(status, at: .zero)
     }
 
     package var failedReads: Int { reads.count(where: \.hasFailed) }
+
+    /// Why the leader should not step down now, or nil if that is safe.
+    package var obstacle: Localized? {
+        guard failedReads == 0 else { return Localized(en: "reads were already failing", zh: "切换前就有读取失败") }
+        return latestStatus.obstacles.first
+    }
 
     /// Whether the lease has been renewed and the status has been read at `time` or later.
     ///
@@ -70,6 +78,7 @@ package struct LiveRecording: Sendable {
 
     /// Notes new tokens, and nodes that leave or join.
     package mutating func add(_ status: ClusterStatus, at time: Duration) {
+        latestStatus = status
         statusSeenAt = time
         for token in status.tokens {
             if let text = rotations.observe(token, at: time) {

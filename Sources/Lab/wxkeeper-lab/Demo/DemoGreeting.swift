@@ -158,7 +158,7 @@ struct DemoGreeting: Localizable {
 
     private var runDrill: Localized {
         step(
-            Localized(en: "Run a ten-second drill, as you would in production.", zh: "做一次演练（约 10 秒），生产环境也用这条命令"),
+            Localized(en: "Run a 20-second drill, as you would in production.", zh: "做一次演练（约 20 秒），生产环境也用这条命令"),
             commands: cluster.nodes.count > 1 ? "wxkeeper drill" : "wxkeeper drill --watch 10s"
         )
     }
