@@ -20,8 +20,8 @@ extension RegistryFailure {
                     zh: "节点 \(node) 无法通过 Redis 同步应用和客户端的变更：\(error.message)"
                 ),
                 advice: Localized(
-                    en: "run `wxkeeper check --live` on that node. Until this is fixed, it may accept revoked keys",
-                    zh: "请在该节点上运行 `wxkeeper check --live`。恢复之前，新吊销的密钥在该节点可能仍然有效"
+                    en: "run `wxkeeper check --live --config FILE` on that node. For now, it may accept revoked keys",
+                    zh: "请在该节点上运行 `wxkeeper check --live --config FILE`。恢复之前，新吊销的密钥在该节点可能仍然有效"
                 )
             )
         case .unsaved(let error):

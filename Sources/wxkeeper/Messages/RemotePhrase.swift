@@ -72,6 +72,7 @@ package enum RemotePhrase {
     package static let nodeColumns = [
         Localized(en: "NODE", zh: "节点"),
         Localized(en: "ROLE", zh: "角色"),
+        Localized(en: "FAULTS", zh: "故障"),
         Localized(en: "ADDRESS", zh: "地址"),
         Localized(en: "VERSION", zh: "版本"),
         Localized(en: "CONFIGURATION", zh: "配置指纹"),

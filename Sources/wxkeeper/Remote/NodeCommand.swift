@@ -1,7 +1,6 @@
 import ArgumentParser
 import Basics
 import Console
-import KeeperCore
 import Localization
 
 struct NodeCommand: AsyncParsableCommand {
@@ -31,8 +30,7 @@ struct NodeCommand: AsyncParsableCommand {
             for member in members {
                 let state = NodePhrase.state(of: member).translated
                 let notes = NodePhrase.notes(about: member).map(\.translated).joined(separator: "; ")
-                let faults = member.faults.isEmpty ? "-" : member.faults.map(\.rawValue).joined(separator: ",")
-                table.add(member.name, state, faults, member.address, member.version ?? "-", notes)
+                table.add(member.name, state, member.faultsText, member.address, member.version ?? "-", notes)
             }
             try Terminal.print(table.text)
         }

@@ -35,6 +35,7 @@ extension StatusDocument {
         table.add(
             peer.name,
             role.translated,
+            peer.faultsText,
             peer.address,
             peer.version ?? "-",
             peer.configuration ?? "-",
@@ -74,6 +75,10 @@ extension StatusDocument {
         guard let seconds else { return "-" }
         return Duration.seconds(seconds).text(in: .user)
     }
+}
+
+extension StatusDocument.Peer {
+    var faultsText: String { faults.isEmpty ? "-" : faults.map(\.rawValue).joined(separator: ",") }
 }
 
 extension StatusDocument.Problem {

@@ -26,8 +26,8 @@ extension NodeHealth.ReasonNotReady {
                     zh: "本节点还没有加载已保存的 token"
                 ),
                 advice: Localized(
-                    en: "if this persists, run `wxkeeper check --live`",
-                    zh: "如果长时间未恢复，请运行 `wxkeeper check --live`"
+                    en: "if this persists, run `wxkeeper check --live --config FILE`",
+                    zh: "如果长时间未恢复，请运行 `wxkeeper check --live --config FILE`"
                 )
             )
         case .awaitingChanges:

@@ -48,8 +48,8 @@ extension Message {
                 zh: "登录请求收到的不是微信的正常响应（HTTP \(status)），code 可能已被使用"
             ),
             advice: Localized(
-                en: "ask the user to log in again; if the problem persists, run `wxkeeper check --live`",
-                zh: "请让用户重新登录；如果持续出现，请执行 `wxkeeper check --live`"
+                en: "ask the user to log in again; if the problem persists, run `wxkeeper check --live --config FILE`",
+                zh: "请让用户重新登录；如果持续出现，请执行 `wxkeeper check --live --config FILE`"
             )
         )
     }

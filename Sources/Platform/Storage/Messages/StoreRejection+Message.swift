@@ -294,11 +294,11 @@ extension StoreRejection.RedisReason {
                 ),
                 advice: Localized(
                     en: """
-                        run `wxkeeper check --live` to see the original error. A managed Redis must allow Lua scripts \
-                        and the commands listed in docs/redis.md
+                        run `wxkeeper check --live --config FILE` to see the original error. A managed Redis must \
+                        allow Lua scripts and the commands listed in docs/redis.md
                         """,
                     zh: """
-                        请根据 Redis 的原始报错排查（见 `wxkeeper check --live` 的输出）。\
+                        请根据 Redis 的原始报错排查（见 `wxkeeper check --live --config FILE` 的输出）。\
                         云 Redis 必须允许执行 Lua 脚本，并开放 docs/zh/redis.md 中列出的命令
                         """
                 ),

@@ -79,7 +79,10 @@ extension FetchFailure {
                     en: "the write to storage timed out, so WeChat was not called",
                     zh: "写入存储超时，本次没有请求微信"
                 ),
-                advice: Localized(en: "run `wxkeeper check --live`", zh: "请运行 `wxkeeper check --live`")
+                advice: Localized(
+                    en: "run `wxkeeper check --live --config FILE`",
+                    zh: "请运行 `wxkeeper check --live --config FILE`"
+                )
             )
         case .notReplicated:
             StoreRejection.redis(.notReplicated).message
