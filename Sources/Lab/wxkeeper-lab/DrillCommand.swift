@@ -128,6 +128,7 @@ struct DrillCommand: AsyncParsableCommand {
         }
         options.followerProgram = followerProgram
         options.hasLongTimeouts = longTimeouts
+        options.samplesRoles = report != nil
         return options
     }
 

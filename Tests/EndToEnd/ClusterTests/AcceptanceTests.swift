@@ -32,7 +32,7 @@ import WeChatSimulator
             // WeChat is slow, so that many reads arrive during each renewal.
             cluster.wechat.arm(SimulatedFault(.delay, delayAfter: .seconds(1)))
 
-            let recording = await Recorder.record(cluster, readsPerSecond: 10, samplesRoles: false) { _ in
+            let recording = await Recorder.record(cluster, readsPerSecond: 10) { _ in
                 for app in apps {
                     try await eventually("\(app.id) is renewed") { cluster.issueTimes(of: app.id).count > 1 }
                     try await cluster.token(of: app.id)

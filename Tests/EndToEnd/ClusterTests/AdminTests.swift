@@ -123,11 +123,11 @@ import WeChatSimulator
 
     @Test func aNodeCutOffFromRedisIsListedAsPending() async throws {
         try await withCluster {
-            $0.hasRelays = true
+            $0.relays = [.redis]
         } do: { cluster in
             let cutOff = try await cluster.follower()
             let admin = cluster.admin(try #require(cluster.nodes.firstIndex { $0 !== cutOff }))
-            cutOff.relays[.redis]?.cut()
+            try cutOff.relay(.redis).cut()
             try await eventually(admin, shows: "node-cannot-reach-redis")
 
             #expect(try await admin.send("DELETE", "/admin/clients/lab")["pending"] == #"["\#(cutOff.name)"]"#)

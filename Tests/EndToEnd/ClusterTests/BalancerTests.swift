@@ -54,9 +54,7 @@ import WeChatSimulator
             $0.balancers = [.haproxy]
             $0.hasLongTimeouts = false
         } do: { cluster in
-            for node in cluster.nodes {
-                node.send(.suspend)
-            }
+            cluster.signalNodes(.suspend)
             try await eventually("HAProxy marks every node as down") {
                 let log = cluster.sandbox.output
                 return ["preferred", "ready", "fallback"].allSatisfy { backend in
@@ -72,9 +70,7 @@ import WeChatSimulator
             async let publicResponse = cluster.publicFront.get("/livez")
             // Give the requests time to arrive. If HAProxy were going to reject them, it would do so immediately.
             try await Task.sleep(for: .milliseconds(500))
-            for node in cluster.nodes {
-                node.send(.resume)
-            }
+            cluster.signalNodes(.resume)
 
             #expect(await token != nil)
             #expect(try await call["method"] == "GET")

@@ -58,18 +58,17 @@ import Testing
     @Test func theLeaderDoesNotStepDownIfReportsCouldNotReachItsSuccessor() async throws {
         try await withCluster {
             $0.nodes = 2
-            $0.hasRelays = true
+            $0.relays = [.peers]
         } do: { cluster in
             let leader = try await cluster.leader()
             let follower = try await cluster.follower()
             try await eventually(leader.http, shows: #""name":"\#(follower.name)""#)
-            follower.relays[.peers]?.cut()
-            try await eventually(follower.http, shows: "peer-unreachable")
+            try follower.relay(.peers).cut(.refused)
 
             let drill = try await leader.http.run("drill")
 
             #expect(drill.terminationStatus == .exited(1))
-            #expect(drill.errors.contains("cannot reach node \(follower.name) at http://127.0.0.1:"))
+            #expect((drill.output + drill.errors).contains("cannot reach node \(follower.name) at http://127.0.0.1:"))
             #expect(await leader.isLeader)
         }
     }

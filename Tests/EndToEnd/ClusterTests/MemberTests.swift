@@ -27,12 +27,12 @@ import WeChatSimulator
     @Test func aNodeThatRestartsWithoutRedisIsNotMistakenForAStoppedOne() async throws {
         try await withCluster {
             $0.nodes = 2
-            $0.hasRelays = true
+            $0.relays = [.redis]
         } do: { cluster in
             let admin = cluster.admin(0)
             let cutOff = cluster.nodes[1]
             try await cutOff.stop()
-            cutOff.relays[.redis]?.cut()
+            try cutOff.relay(.redis).cut()
             try await cutOff.start()
             try await eventually(admin, shows: "node b is running, but")
 
@@ -47,13 +47,13 @@ import WeChatSimulator
         try await withCluster {
             $0.leaseTTL = .seconds(3)
             $0.nodes = 2
-            $0.hasRelays = true
+            $0.relays = [.redis]
             $0.apps = [LabApp(classic, .classic)]
         } do: { cluster in
             try await cluster.waitForHeartbeats()
             let token = try await cluster.token(of: classic)
             for node in cluster.nodes {
-                node.relays[.redis]?.cut()
+                try node.relay(.redis).cut()
             }
 
             for node in cluster.nodes {
@@ -67,11 +67,11 @@ import WeChatSimulator
 
     @Test func nodesThatDieDuringARedisOutageAreUnknown() async throws {
         try await withCluster {
-            $0.hasRelays = true
+            $0.relays = [.redis]
         } do: { cluster in
             try await cluster.waitForHeartbeats()
             let survivor = cluster.nodes[0]
-            survivor.relays[.redis]?.cut()
+            try survivor.relay(.redis).cut()
 
             await cluster.nodes[1].kill()
             await cluster.nodes[2].kill()
@@ -84,17 +84,18 @@ import WeChatSimulator
 
     @Test func aDegradedNodeStillServesButClosesItsConnections() async throws {
         try await withCluster {
-            $0.hasRelays = true
+            $0.relays = [.redis]
         } do: { cluster in
             try await cluster.waitForHeartbeats()
             let node = try await cluster.follower()
-            node.relays[.redis]?.cut()
+            try node.relay(.redis).cut()
             try await eventually(node.http, shows: #""reasons":["degraded"]"#, at: "/readyz")
 
             try await eventually("a read closes its connection") {
                 let read = try await node.http.get("/token")
                 return read.status == 200 && read.header("connection") == "close"
             }
+            #expect(try await node.http.run("status").output.contains(/redis +http:/))
         }
     }
 

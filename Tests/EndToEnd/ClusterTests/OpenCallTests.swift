@@ -67,7 +67,7 @@ import WeChatSimulator
             $0.apps = [LabApp(classic, .classic)]
             $0.overlap = .seconds(20)
             $0.nodes = 2
-            $0.hasRelays = true
+            $0.relays = [.redis]
             $0.startsNodes = false
         } do: { cluster in
             let slowNode = cluster.nodes[0]
@@ -85,7 +85,7 @@ import WeChatSimulator
             async let _ = slowNode.http.forceRefresh(classic) { cluster.wechat.hasTriggeredFault }
             try await eventually("the call is in flight") { cluster.wechat.hasTriggeredFault }
 
-            slowNode.relays[.redis]?.cut()
+            try slowNode.relay(.redis).cut()
             try await eventually("the next leader has called too") { cluster.issuedTokens >= 3 }
         }
     }

@@ -130,7 +130,7 @@ extension Cluster {
         sourceLocation: SourceLocation = #_sourceLocation,
         _ body: () async throws -> Void
     ) async {
-        let recording = await Recorder.record(self, readsPerSecond: 10, samplesRoles: false) { _ in try await body() }
+        let recording = await Recorder.record(self, readsPerSecond: 10) { _ in try await body() }
         let violations = recording.violations(expectedRotations: rotations, maxDeadTime: maxDeadTime)
         #expect(violations == [], sourceLocation: sourceLocation)
     }

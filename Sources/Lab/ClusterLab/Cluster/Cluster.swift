@@ -111,6 +111,13 @@ package struct Cluster: Sendable {
 
     // MARK: Injecting faults
 
+    /// Sends a signal to every running node.
+    package func signalNodes(_ signal: ChildProcess.Signal) {
+        for node in nodes {
+            node.send(signal)
+        }
+    }
+
     /// Revokes the app's token at WeChat, reports it until every node has replaced it, and returns the new token.
     @discardableResult
     package func replaceToken(of app: String) async throws -> String {
@@ -215,11 +222,14 @@ package struct Cluster: Sendable {
         let http = try makeClient(for: .node(index: index))
 
         var relays: [LabNode.Link: TCPRelay] = [:]
-        if plan.hasRelays {
-            relays[.peers] = try await TCPRelay(to: http.port, in: sandbox)
-            relays[.redis] = try await TCPRelay(to: redisPort, in: sandbox)
-            // WeChat sees a different address for each node, so that an allow-list can leave one out.
-            relays[.wechat] = try await TCPRelay(to: wechat.port, from: "127.0.0.\(index + 1)", in: sandbox)
+        for link in plan.relays {
+            relays[link] =
+                switch link {
+                case .peers: try await TCPRelay(to: http.port, in: sandbox)
+                case .redis: try await TCPRelay(to: redisPort, in: sandbox)
+                // WeChat sees a different address for each node, so that an allow-list can leave one out.
+                case .wechat: try await TCPRelay(to: wechat.port, from: "127.0.0.\(index + 1)", in: sandbox)
+                }
         }
 
         let httpBase = plan.hasTLS ? "https://127.0.0.1" : "http://127.0.0.1"

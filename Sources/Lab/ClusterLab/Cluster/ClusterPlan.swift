@@ -64,10 +64,11 @@ package struct ClusterPlan: Sendable {
 
     /// Whether to use TLS for the balancers, the nodes, WeChat and a single Redis server.
     package var hasTLS = false
-    /// Whether to put relays between each node and Redis, WeChat and the other nodes.
+    /// The links of each node that go through a relay, so that they can be cut.
     ///
-    /// Redis is relayed only if it is a single server.
-    package var hasRelays = false
+    /// List only those that you cut. The relays run in this process, so when it is short of CPU, their links time out
+    /// for all nodes. Redis is relayed only if it is a single server.
+    package var relays: Set<LabNode.Link> = []
     /// The balancer's port, or nil to pick free ports.
     ///
     /// The nodes use consecutive ports after this one. WeChat uses `firstPort + 10`, and Redis uses `firstPort + 20`.

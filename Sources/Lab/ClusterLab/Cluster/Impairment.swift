@@ -25,16 +25,14 @@ package enum Impairment: Equatable, Sendable {
 
 extension Cluster {
     /// Applies a fault to a node until ``repair(_:of:)``.
-    ///
-    /// The plan must have relays.
     func impair(_ node: LabNode, with impairment: Impairment) throws {
         switch impairment {
         case .redis(let cut):
-            node.relays[.redis]?.cut(cut)
+            try node.relay(.redis).cut(cut)
         case .wechat(let cut):
-            node.relays[.wechat]?.cut(cut)
+            try node.relay(.wechat).cut(cut)
         case .address:
-            setAllowList(nodes.filter { $0 !== node }.compactMap { $0.relays[.wechat]?.sourceAddress })
+            setAllowList(try nodes.filter { $0 !== node }.compactMap { try $0.relay(.wechat).sourceAddress })
         case .disk:
             // Mounting a small disk needs privileges, and permissions do not stop root. A file in place of the
             // directory makes writes fail for every user.
@@ -47,9 +45,9 @@ extension Cluster {
     func repair(_ impairment: Impairment, of node: LabNode) throws {
         switch impairment {
         case .redis:
-            node.relays[.redis]?.heal()
+            try node.relay(.redis).heal()
         case .wechat:
-            node.relays[.wechat]?.heal()
+            try node.relay(.wechat).heal()
         case .address:
             setAllowList([])
         case .disk:

@@ -16,8 +16,7 @@ package final class LabNode: Sendable {
     package let http: LabClient
     /// The port of `node.public`, which is open only if the plan has HAProxy.
     let publicPort: Int
-    /// Empty unless the plan has relays.
-    package let relays: [Link: TCPRelay]
+    let relays: [Link: TCPRelay]
     private let arguments: [String]
     private let sandbox: Sandbox
     private let processes = Mutex<[ChildProcess]>([])
@@ -57,6 +56,12 @@ package final class LabNode: Sendable {
     /// Whether the node reports that it is the leader.
     package var isLeader: Bool {
         get async { await http.isOK("/leader") }
+    }
+
+    /// Returns a link's relay, and throws if ``ClusterPlan/relays`` does not list the link.
+    package func relay(_ link: Link) throws -> TCPRelay {
+        guard let relay = relays[link] else { throw LabError("the plan has no relay for \(link)") }
+        return relay
     }
 
     /// Starts a process and waits until it is listening.

@@ -45,6 +45,19 @@ package struct Check: Sendable {
         }
     }
 
+    /// Pushes a message with the subscriber's keys, and expects it to arrive there before the timeout.
+    static func delivery(to subscriber: SimulatedSubscriber, through front: LabClient) -> Check {
+        Check(name: "/callback") { _, timeout in
+            let url = "\(front.url)/callback/\(subscriber.keys.receiver)"
+            let message = SimulatedPusher.text("message \(UInt64.random(in: 0 ... .max))")
+            _ = try await SimulatedPusher(url: url, keys: subscriber.keys, caFile: front.caFile).push(message)
+            try await eventually("the event arrives", within: timeout, every: .milliseconds(200)) {
+                subscriber.messages.contains(message)
+            }
+            return true
+        }
+    }
+
     /// Pushes once, on a new connection.
     static func pushes(to load: CallbackLoad) -> Check {
         Check(name: "/callback") { _, _ in

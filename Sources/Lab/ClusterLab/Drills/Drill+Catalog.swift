@@ -103,11 +103,11 @@ extension Drill {
             zh: "切断 leader 与 Redis、其他节点之间的网络。"
         ),
         maxTakeover: .milliseconds(3500),
-        hasRelays: true
+        relays: [.redis, .peers]
     ) { _, recorder in
         try await recorder.failLeader(Localized(en: "cut off", zh: "网络被切断")) { leader in
-            leader.relays[.redis]?.cut()
-            leader.relays[.peers]?.cut()
+            try leader.relay(.redis).cut()
+            try leader.relay(.peers).cut()
         }
         try await Task.sleep(for: .seconds(3))
     }

@@ -3,10 +3,11 @@ import Localization
 import WeChatSimulator
 
 extension Drill {
-    /// The drills in which nodes keep running without Redis, WeChat or their disk.
+    /// The drills in which nodes keep running, but cannot do all of their work.
     static let impairments: [Drill] = [
         wechatDropped, wechatRefused, cutLeaderFromWeChat, addressRejected, staleToken, staleKeys, diskFails,
-        cutFollowers, addressWithoutRedis, allLoseRedis, allLoseWeChat, flappingLink, stopHealthyNode,
+        subscriberRefused, cutFollowers, addressWithoutRedis, allSlow, allLoseRedis, allLoseWeChat, flappingLink,
+        stopHealthyNode, killHealthyNode,
     ]
 
     /// Long enough to see whether failures go on after the promised time.
@@ -14,31 +15,32 @@ extension Drill {
 
     // MARK: One node is degraded
 
-    private static let wechatDropped = impairingFollower(
-        with: .wechat(.dropped),
+    private static let wechatDropped = Drill(
         name: "wechat-dropped",
-        summary: Localized(en: "A follower's traffic to WeChat is dropped.", zh: "一个 follower 发往微信的数据被丢弃。")
+        summary: Localized(en: "A follower's traffic to WeChat is dropped.", zh: "一个 follower 发往微信的数据被丢弃。"),
+        balancers: Balancer.withHealthChecks,
+        relays: [.wechat],
+        fault: impairFollower(with: .wechat(.dropped))
     )
 
-    private static let wechatRefused = impairingFollower(
-        with: .wechat(.refused),
+    private static let wechatRefused = Drill(
         name: "wechat-refused",
-        summary: Localized(en: "A follower's connections to WeChat are refused.", zh: "一个 follower 连接微信被拒绝。")
+        summary: Localized(en: "A follower's connections to WeChat are refused.", zh: "一个 follower 连接微信被拒绝。"),
+        balancers: Balancer.withHealthChecks,
+        relays: [.wechat],
+        fault: impairFollower(with: .wechat(.refused))
     )
 
-    private static let addressRejected = impairingFollower(
-        with: .address,
+    private static let addressRejected = Drill(
         name: "address-rejected",
-        summary: Localized(en: "A follower's address is not on the allow-list.", zh: "一个 follower 的 IP 不在白名单里。")
+        summary: Localized(en: "A follower's address is not on the allow-list.", zh: "一个 follower 的 IP 不在白名单里。"),
+        balancers: Balancer.withHealthChecks,
+        relays: [.wechat],
+        fault: impairFollower(with: .address)
     )
 
-    private static func impairingFollower(with impairment: Impairment, name: String, summary: Localized) -> Drill {
-        Drill(
-            name: name,
-            summary: summary,
-            balancers: Balancer.withHealthChecks,
-            hasRelays: true
-        ) { cluster, recorder in
+    private static func impairFollower(with impairment: Impairment) -> Fault {
+        { cluster, recorder in
             try await recorder.impair([cluster.followers()[0]], with: impairment) {
                 try await Task.sleep(for: faultDuration)
             }
@@ -50,7 +52,7 @@ extension Drill {
         summary: Localized(en: "Only the leader is cut off from WeChat.", zh: "只有 leader 连不上微信。"),
         maxTakeover: FaultPeriod.recoveryTime,
         balancers: Balancer.withHealthChecks,
-        hasRelays: true
+        relays: [.wechat]
     ) { cluster, recorder in
         let impairment = Impairment.wechat(.dropped)
         try await recorder.failLeader(impairment.summary) { leader in
@@ -68,7 +70,7 @@ extension Drill {
         maxDeadTime: FaultPeriod.recoveryTime,
         rotations: 1,
         balancers: Balancer.withHealthChecks,
-        hasRelays: true
+        relays: [.redis]
     ) { cluster, recorder in
         let leader = try await cluster.leader()
         let token = try await cluster.token(of: targetApp)
@@ -92,7 +94,7 @@ extension Drill {
             zh: "一个 follower 连不上 Redis，随后更换客户端密钥。"
         ),
         balancers: Balancer.withHealthChecks,
-        hasRelays: true
+        relays: [.redis]
     ) { cluster, recorder in
         let admin = try await cluster.leader().http.using(key: cluster.plan.adminKey)
         let added = try await admin.send("PUT", "/admin/clients/shop", json: #"{"apps":"all","can":["read"]}"#)
@@ -124,6 +126,23 @@ extension Drill {
         }
     }
 
+    private static let subscriberRefused = Drill(
+        name: "subscriber-refused",
+        summary: Localized(en: "Only the leader cannot connect to a subscriber.", zh: "只有 leader 连不上订阅方。"),
+        balancers: Balancer.withHealthChecks
+    ) { cluster, recorder in
+        try await SimulatedSubscriber.run(keys: SimulatedKeys(receiver: stableApp)) { subscriber in
+            let leader = try await cluster.leader()
+            // All nodes connect from the same address, so the leader needs a URL of its own to be refused.
+            let closedURL = "http://127.0.0.1:\(try cluster.sandbox.port())"
+            for node in cluster.nodes {
+                try await node.addSubscriber(at: node === leader ? closedURL : subscriber.url, keys: subscriber.keys)
+            }
+            recorder.note(Localized(en: "WeChat begins to push", zh: "微信开始推送"))
+            await recorder.run(.delivery(to: subscriber, through: cluster.publicFront), for: faultDuration)
+        }
+    }
+
     // MARK: Several nodes are degraded
 
     private static let cutFollowers = Drill(
@@ -134,7 +153,7 @@ extension Drill {
         ),
         rotations: 1,
         balancers: [.haproxy],
-        hasRelays: true,
+        relays: [.redis, .peers],
         overlap: .seconds(20)
     ) { cluster, recorder in
         let leader = try await cluster.leader()
@@ -144,7 +163,7 @@ extension Drill {
         // The followers learn of the call, but not of its result.
         try await Task.sleep(for: .seconds(1))
 
-        leader.relays[.peers]?.cut()
+        try leader.relay(.peers).cut()
         try await recorder.impair(cluster.followers(), with: .redis(.dropped)) {
             await recorder.run(.dropInRead(of: targetApp, in: cluster), for: cluster.plan.overlap + faultDuration)
         }
@@ -159,7 +178,7 @@ extension Drill {
         maxDeadTime: FaultPeriod.recoveryTime,
         rotations: 1,
         balancers: [.haproxy],
-        hasRelays: true
+        relays: [.redis, .wechat]
     ) { cluster, recorder in
         let leader = try await cluster.leader()
         let token = try await cluster.token(of: stableApp)
@@ -173,40 +192,50 @@ extension Drill {
         }
     }
 
+    private static let allSlow = Drill(
+        name: "all-slow",
+        summary: Localized(
+            en: "All nodes keep stalling for long enough to fail their health checks.",
+            zh: "所有节点反复卡顿，导致健康检查超时。"
+        ),
+        balancers: [.haproxy]
+    ) { cluster, recorder in
+        recorder.beginFault(of: "all nodes", excusing: .nothing)
+        for _ in 1...5 {
+            recorder.note(Localized(en: "all nodes freeze for 3 s", zh: "所有节点冻结 3 秒"))
+            cluster.signalNodes(.suspend)
+            try await Task.sleep(for: .seconds(3))
+            cluster.signalNodes(.resume)
+            try await Task.sleep(for: .seconds(2))
+        }
+    }
+
     // MARK: Avoiding degraded nodes costs no read
 
-    private static let allLoseRedis = impairingAllNodes(
-        with: [.redis(.refused), .redis(.dropped)],
-        excusing: .nothing,
+    private static let allLoseRedis = Drill(
         name: "all-lose-redis",
-        summary: Localized(en: "All nodes lose Redis twice, and must stay ready.", zh: "所有节点两次连不上 Redis，应始终保持就绪。")
+        summary: Localized(en: "All nodes lose Redis twice, and must stay ready.", zh: "所有节点两次连不上 Redis，应始终保持就绪。"),
+        balancers: Balancer.withHealthChecks,
+        relays: [.redis],
+        fault: impairAllNodes(with: [.redis(.refused), .redis(.dropped)], excusing: .nothing)
     )
 
-    private static let allLoseWeChat = impairingAllNodes(
-        with: [.wechat(.refused), .wechat(.dropped)],
-        excusing: .everything,
+    private static let allLoseWeChat = Drill(
         name: "all-lose-wechat",
-        summary: Localized(en: "All nodes lose WeChat twice, and must stay ready.", zh: "所有节点两次连不上微信，应始终保持就绪。")
+        summary: Localized(en: "All nodes lose WeChat twice, and must stay ready.", zh: "所有节点两次连不上微信，应始终保持就绪。"),
+        balancers: Balancer.withHealthChecks,
+        relays: [.wechat],
+        fault: impairAllNodes(with: [.wechat(.refused), .wechat(.dropped)], excusing: .everything)
     )
 
-    private static func impairingAllNodes(
-        with impairments: [Impairment],
-        excusing excuse: FaultPeriod.Excuse,
-        name: String,
-        summary: Localized
-    ) -> Drill {
-        Drill(
-            name: name,
-            summary: summary,
-            balancers: Balancer.withHealthChecks,
-            hasRelays: true
-        ) { cluster, recorder in
+    private static func impairAllNodes(with impairments: [Impairment], excusing excuse: FaultPeriod.Excuse) -> Fault {
+        { cluster, recorder in
             for impairment in impairments {
-                recorder.beginFault(of: name, excusing: excuse)
+                recorder.beginFault(of: "all nodes", excusing: excuse)
                 try await recorder.impair(cluster.nodes, with: impairment) {
                     try await cluster.requireAllReady(for: FaultPeriod.recoveryTime)
                 }
-                recorder.endFault(of: name)
+                recorder.endFault(of: "all nodes")
                 try await cluster.requireAllReady(for: .seconds(12))
             }
         }
@@ -219,7 +248,7 @@ extension Drill {
             zh: "一个节点到 Redis、微信的网络先后出现抖动，每隔几秒断开一次。"
         ),
         balancers: Balancer.withHealthChecks,
-        hasRelays: true
+        relays: [.redis, .wechat]
     ) { cluster, recorder in
         let node = try await cluster.leader()
         recorder.beginFault(of: node.name, excusing: .everything)
@@ -240,19 +269,46 @@ extension Drill {
             zh: "两个 follower 都连不上 Redis，随后停止唯一正常的节点。"
         ),
         balancers: Balancer.withHealthChecks,
-        hasRelays: true
-    ) { cluster, recorder in
-        let leader = try await cluster.leader()
-        try await recorder.impair(cluster.followers(), with: .redis(.dropped)) {
-            try await cluster.requireAllReady(for: .seconds(12))
-            recorder.note(Localized(en: "leader \(leader.name): SIGTERM", zh: "leader \(leader.name)：收到 SIGTERM"))
-            try await leader.stop()
-            try await Task.sleep(for: .seconds(5))
+        relays: [.redis],
+        fault: endOnlyHealthyNode(with: .terminate)
+    )
+
+    private static let killHealthyNode = Drill(
+        name: "kill-healthy-node",
+        summary: Localized(
+            en: "Both followers lose Redis, and then the only healthy node is killed.",
+            zh: "两个 follower 都连不上 Redis，随后杀掉唯一正常的节点。"
+        ),
+        balancers: [.haproxy],
+        relays: [.redis],
+        fault: endOnlyHealthyNode(with: .kill)
+    )
+
+    private static func endOnlyHealthyNode(with signal: ChildProcess.Signal) -> Fault {
+        { cluster, recorder in
+            let leader = try await cluster.leader()
+            try await recorder.impair(cluster.followers(), with: .redis(.dropped)) {
+                try await cluster.requireAllReady(for: .seconds(12))
+                recorder.note(Localized(en: "leader \(leader.name) goes down", zh: "leader \(leader.name) 下线"))
+                leader.send(signal)
+                try await leader.process?.ended()
+                try await Task.sleep(for: .seconds(5))
+            }
         }
     }
 }
 
 private let tokenIsRevoked = Localized(en: "WeChat revokes a token", zh: "微信作废一个 token")
+
+extension LabNode {
+    /// Gives the app that `keys` belong to one subscriber, in this node's file only.
+    fileprivate func addSubscriber(at url: String, keys: SimulatedKeys) async throws {
+        let app = "appid: \(keys.receiver),"
+        let callback = "callback: { \(keys.yaml), subscribers: [{ id: crm, url: '\(url)' }] },"
+        try configure(replacing: app, with: "\(app) \(callback)")
+        try await ProcessResult(running: "wxkeeper", ["reload", "--config", file]).checked()
+    }
+}
 
 extension Cluster {
     /// Polls every node's `/readyz`, and throws as soon as one fails.

@@ -4,12 +4,16 @@ import WeChatSimulator
 
 /// One failure scenario, run against a private cluster under load.
 package struct Drill: Sendable {
+    typealias Fault = @Sendable (Cluster, Recorder) async throws -> Void
+
     package struct Options: Sendable {
         package var hasTLS = false
         package var balancer = Balancer.haproxy
         package var readsPerSecond = 200
         /// See ``ClusterPlan/hasLongTimeouts``.
         package var hasLongTimeouts = false
+        /// Whether to record each node's role for a report, which takes 30 more requests a second.
+        package var samplesRoles = false
         /// Another version of `wxkeeper` for the followers to run.
         package var followerProgram: String?
 
@@ -38,11 +42,11 @@ package struct Drill: Sendable {
     var rotations = 0
     /// The balancers behind which the drill is meant to pass.
     package var balancers = Balancer.withRetries
-    var hasRelays = false
+    var relays: Set<LabNode.Link> = []
     /// How long a replaced token stays valid.
     var overlap = Duration.seconds(300)
     var redis = RedisTopology.single
-    let fault: @Sendable (Cluster, Recorder) async throws -> Void
+    let fault: Fault
 
     /// The total number of rotations expected, including the forced refresh at the end of the drill.
     package var expectedRotations: Int { rotations + 1 }
@@ -68,7 +72,8 @@ package struct Drill: Sendable {
                 cluster,
                 readsPerSecond: options.readsPerSecond,
                 calls: Recorder.Calls(app: Self.controlApp, perSecond: options.callsPerSecond),
-                checks: [.login(to: Self.controlApp, in: cluster)]
+                checks: [.login(to: Self.controlApp, in: cluster)],
+                samplesRoles: options.samplesRoles
             ) { recorder in
                 try await fault(cluster, recorder)
                 try await cluster.recover()
@@ -84,7 +89,7 @@ package struct Drill: Sendable {
         var plan = ClusterPlan()
         plan.apps = [LabApp(Self.targetApp, .classic), LabApp(Self.controlApp, .classic), LabApp(Self.stableApp)]
         plan.latency = .milliseconds(50)
-        plan.hasRelays = hasRelays
+        plan.relays = relays
         plan.overlap = overlap
         plan.redis = redis
         plan.hasTLS = options.hasTLS

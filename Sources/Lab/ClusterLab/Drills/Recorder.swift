@@ -55,7 +55,7 @@ package final class Recorder: Sendable {
         calls: Calls? = nil,
         checks: [Check] = [],
         otherLoads: [Load] = [],
-        samplesRoles: Bool = true,
+        samplesRoles: Bool = false,
         during body: (Recorder) async throws -> Void
     ) async -> Recording {
         let recorder = Recorder(cluster)

@@ -54,8 +54,7 @@ package struct StormDrill: Sendable {
             readsPerSecond: options.readsPerSecond,
             calls: Recorder.Calls(app: StormSchedule.classicApps[0], perSecond: options.callsPerSecond),
             checks: [.login(to: StormSchedule.stableApp, in: cluster)],
-            otherLoads: [pushLoad(to: callbacks)] + operatorLoads(changes),
-            samplesRoles: false
+            otherLoads: [pushLoad(to: callbacks)] + operatorLoads(changes)
         ) { recorder in
             var schedule = StormSchedule(seed: seed, redis: redis, balancer: options.balancer)
             let end = ContinuousClock.now + duration
@@ -85,7 +84,7 @@ package struct StormDrill: Sendable {
         plan.lifetime = .seconds(240)
         plan.overlap = .seconds(60)
         plan.latency = .milliseconds(50)
-        plan.hasRelays = true
+        plan.relays = [.redis, .wechat]
         plan.redis = redis
         plan.hasTLS = options.hasTLS
         plan.balancers = [options.balancer]

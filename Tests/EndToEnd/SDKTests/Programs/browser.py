@@ -702,6 +702,8 @@ def sees_what_is_unavailable_without_redis(operator):
     operator.expect_text(".view .notice", "暂时无法读取")
     operator.expect_text("#clients", "shop")
     expect(operator.page.locator(".view-header button")).to_have_count(0)
+    operator.open("overview")
+    expect(operator.page.locator("#cluster tbody tr")).to_contain_text([re.compile("正常接收.*连不上 Redis")] * len(NODES))
 
 
 def main(browser):
