@@ -35,7 +35,7 @@ package final class Gateway: Sendable {
     private let log: RequestLog
     private let recorder: TrafficRecorder
     private let directory: CurrentDirectory
-    private let reservedPrefixes: [String]
+    private let ownPaths: OwnPaths
 
     /// Creates a gateway from the `wechat` section of the configuration.
     ///
@@ -52,10 +52,7 @@ package final class Gateway: Sendable {
         log = resources.log
         self.authenticator = authenticator
         self.recorder = recorder
-
-        // WeChat has paths below `/card` too.
-        let firstSegments = Set(ownPaths.compactMap { $0.split(separator: "/").first }).subtracting(["card"])
-        reservedPrefixes = firstSegments.map { "/\($0)/" }
+        self.ownPaths = OwnPaths(ownPaths)
 
         let configuration = directory.value.configuration
         let budget = resources.budget
@@ -143,7 +140,7 @@ package final class Gateway: Sendable {
 
         switch path.handling {
         case .token, .tokenIfNamed:
-            if reservedPrefixes.contains(where: path.hasPrefix) { return nil }
+            if ownPaths.resemble(path) { return nil }
             guard let caller = try authenticator.caller(of: request, to: path, query: query, from: requester) else {
                 return nil
             }

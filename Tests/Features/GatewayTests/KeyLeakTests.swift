@@ -22,6 +22,24 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        ("root", "/api/admin/apps/wx1"), ("root", "/cgi-bin/admin/apps/wx1"), ("root", "/admn/apps/wx1"),
+        ("root", "/apps/wx1"), ("wide", "/Admin/app/wx1"), ("wide", "/api/v1/Admin/apps/wx1"),
+        ("wide", "/api/token/refresh"),
+    ])
+    func `a request for a misspelled path of our own is not forwarded`(client: String, path: String) async throws {
+        let clients =
+            TestConfiguration.client("root", "can: [admin]")
+            + TestConfiguration.client("wide", "can: [call], apps: all")
+        try await TestServer.withScriptedWeChat(clients: clients) { node, wechat in
+            let reply = try await node.post(path + "?from_appid=wx1", #"{"secret":"s"}"#, key: "\(client)-key")
+            _ = try await node.get("/wxa/x?from_appid=wx1", key: "\(client)-key")
+
+            #expect(reply.status == 404)
+            #expect(wechat.targets.map { $0.prefix(6) } == ["/wxa/x"])
+        }
+    }
+
     @Test func `a redirect does not make the caller post its key to WeChat`() async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, _ in
             let headers = ["X-Forwarded-For: 203.0.113.9"]

@@ -86,6 +86,9 @@ struct WeChatPath {
 
     /// The lowercase prefixes of paths that return a file, which may be user-supplied.
     private static let downloads = ["/cgi-bin/media/get", "/cgi-bin/material/get_material"]
+    private static let wellKnownPrefixes = [
+        "/cgi-bin/", "/wxa/", "/wxaapi/", "/card/", "/channels/", "/customservice/", "/cv/", "/datacube/", "/tcb/",
+    ]
     private static let maxPlainBytes = 200
     private static let slash = UInt8(ascii: "/")
 
@@ -101,7 +104,7 @@ struct WeChatPath {
     let pattern: String?
 
     /// The bytes of `text` in lowercase, plus a trailing slash so that `/sns` matches the prefix `/sns/`.
-    private let folded: [UInt8]
+    let folded: [UInt8]
 
     init(_ path: String) {
         let segments = Array(path.utf8).split(separator: Self.slash)
@@ -135,6 +138,9 @@ struct WeChatPath {
 
     /// Whether the response may be a user-supplied file, regardless of its headers.
     var isDownload: Bool { Self.downloads.contains { folded.starts(with: $0.utf8) } }
+
+    /// Whether the path is in one of the main sections of WeChat's API, which has many smaller ones too.
+    var isWellKnown: Bool { Self.wellKnownPrefixes.contains(where: hasPrefix) }
 
     func hasPrefix(_ prefix: String) -> Bool { text.utf8.starts(with: prefix.utf8) }
 

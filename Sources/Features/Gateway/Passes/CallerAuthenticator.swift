@@ -88,8 +88,9 @@ package struct CallerAuthenticator: Sendable {
     private func isMeantForWeChat(_ path: WeChatPath, by client: Client) -> Bool {
         // All of WeChat's paths have at least two segments. A typo like `/tokn` should get our own 404.
         guard path.segmentCount >= 2 else { return false }
-        // A client without the `call` permission gets a permission error only if the path is clearly WeChat's.
-        return client.can(.call) || path.hasPrefix("/cgi-bin/")
+        // For other clients, an unfamiliar path is more likely a typo, and an admin's request may carry an AppSecret.
+        let isGatewayClient = client.can(.call) && !client.can(.admin)
+        return isGatewayClient || path.isWellKnown
     }
 
     /// Whether a browser may have added the Basic credentials automatically.
