@@ -1,7 +1,7 @@
 # Shortcuts for the scripts under deploy/. Each script begins with a description of itself and its options.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all format fuzz bench package release-check
+.PHONY: help demo test test-all coverage format fuzz bench package release-check
 
 help: ## List these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-15s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -14,6 +14,9 @@ test: ## Run the tests that need little more than the demo
 
 test-all: ## Also run the SDK and browser tests and the linters; installs them with apt and pip
 	deploy/test.sh --all
+
+coverage: ## Report the coverage of each module, and the functions that no test runs
+	deploy/scripts/coverage.sh
 
 format: ## Format the Swift sources in place
 	swift format --in-place --recursive --parallel Package.swift Sources Tests deploy

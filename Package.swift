@@ -24,6 +24,15 @@ if isFuzzing {
     settings += [.unsafeFlags(["-sanitize=fuzzer"]), .define("FUZZING"), .enableExperimentalFeature("Extern")]
 }
 
+// `make coverage` sets this variable. The LLVM options let processes count in a shared, memory-mapped file.
+let isMeasuringCoverage = Context.environment["WXKEEPER_COVERAGE"] != nil
+if isMeasuringCoverage {
+    settings += [
+        .unsafeFlags(["-profile-generate", "-profile-coverage-mapping"]),
+        .unsafeFlags(["-Xllvm", "-runtime-counter-relocation", "-Xllvm", "-instrprof-atomic-counter-update-all"]),
+    ]
+}
+
 /// The settings of the modules that run inside the simulation.
 ///
 /// Its tests simulate days of cluster time, which takes minutes without optimization. Remove `-O` to use a debugger.
@@ -617,4 +626,10 @@ if isFuzzing, let index = package.targets.firstIndex(where: { $0.name == "FuzzTe
         swiftSettings: settings,
         linkerSettings: [.unsafeFlags(["-sanitize=fuzzer"])]
     )
+}
+
+if isMeasuringCoverage {
+    for target in package.targets where [.executable, .test].contains(target.type) {
+        target.linkerSettings = (target.linkerSettings ?? []) + [.unsafeFlags(["-profile-generate"])]
+    }
 }

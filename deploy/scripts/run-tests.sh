@@ -19,6 +19,7 @@
 # The first three run together: stores and storm mostly wait, and computing uses the CPU that they leave. The others
 # run one at a time, because they would starve each other.
 # WXKEEPER_TEST_WIDTH sets how many tests of a group run at once. The default depends on the cores, and is 5 for two.
+# WXKEEPER_BUILD names the build folder, if it is not .build.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 
@@ -36,7 +37,8 @@ storm='^ClusterTests\.StormTests'
 sdks='^SDKTests\.'
 costs='(Scale|Speed|Cost)Tests/'
 
-logs=.build/test-logs
+build=${WXKEEPER_BUILD:-.build}
+logs=$build/test-logs
 
 # A test may run a whole cluster. With many more of them per core, nodes are so starved that they time out on Redis.
 cores=$(nproc)
@@ -68,7 +70,7 @@ run_tests() {
         limit=2h
     fi
     timeout --foreground --signal=KILL "$limit" nice -n "${niceness:-0}" stdbuf --output=L \
-        .build/debug/wxkeeperPackageTests.xctest --testing-library swift-testing "$@"
+        "$build/debug/wxkeeperPackageTests.xctest" --testing-library swift-testing "$@"
 }
 
 # Runs a group, and leaves its log, its result and its duration in $logs.

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import Glibc
 import Subprocess
 import Synchronization
@@ -141,6 +142,8 @@ package final class ChildProcess: Sendable {
 
         var variables = environment
         variables["PATH"] = environment["PATH"] ?? Program.searchPath
+        // `make coverage` sets this variable.
+        variables["LLVM_PROFILE_FILE"] = ProcessInfo.processInfo.environment["LLVM_PROFILE_FILE"]
         var options = PlatformOptions()
         options.createSession = true
 
