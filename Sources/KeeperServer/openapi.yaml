@@ -708,6 +708,7 @@ paths:
       description: |
         The cookie is valid on every node for 12 hours, or until its key expires or is revoked. It cannot be used to
         read tokens or call WeChat. It is accepted only with the response's `proof` in an `X-Wxkeeper-Session` header.
+        Adding or editing an admin, or rotating its key, requires a key in `Authorization` instead.
       tags: [session]
       security: []
       requestBody:

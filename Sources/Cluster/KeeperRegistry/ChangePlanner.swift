@@ -26,6 +26,11 @@ struct ChangePlanner {
     func plan() throws(ChangeRejection) -> Change {
         try checkAuthor()
         var change = try planAction()
+        // A stolen session must not be able to outlive itself as an admin key. Editing counts too, because the session
+        // could promote a client whose key it has just created.
+        if request.isFromSession, case .client(let client) = change.entries.last?.content, client.can(.admin) {
+            throw .keyRequired
+        }
         if let app = change.app {
             change.details = SubscriberChanges(to: app, in: directory).history
         }
@@ -236,7 +241,8 @@ struct ChangePlanner {
 
     private func nextHeader(for name: RegistryEntry.Name) -> RegistryEntry.Header {
         let previousCounter = registry.entries[name]?.header.version.counter ?? 0
-        let version = RegistryEntry.Version(counter: max(previousCounter + 1, unixMilliseconds), id: versionID)
+        let nextCounter = previousCounter == .max ? Int.max : previousCounter + 1
+        let version = RegistryEntry.Version(counter: max(nextCounter, unixMilliseconds), id: versionID)
         return RegistryEntry.Header(name: name, version: version, author: request.author, changedAt: now)
     }
 }

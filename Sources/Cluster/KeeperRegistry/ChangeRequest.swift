@@ -33,6 +33,8 @@ package struct ChangeRequest: Sendable {
     /// The digest of the key that the client authenticated with.
     package let authorKey: [UInt8]
     package var authorAddress: IPAddress?
+    /// Whether the client presented a console session rather than the key itself.
+    package var isFromSession = false
     package var precondition: Precondition?
     /// Whether to proceed even if no admin would be left, or a new secret cannot be verified with WeChat.
     package var isForced = false
@@ -80,6 +82,8 @@ package struct Change: Sendable {
 package enum ChangeRejection: Error, Sendable {
     /// Since the request arrived, its key has expired, been revoked or lost the `admin` permission.
     case authorRevoked
+    /// A console session tried to add or edit an admin, or to rotate its key.
+    case keyRequired
     case invalid([Problem])
     case notFound
     case definedInFile

@@ -96,10 +96,9 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         self.init(stored, json: JSON.encode(stored))
     }
 
-    /// Decodes an entry, or returns nil if its kind is unknown to this version or its counter could overflow.
+    /// Decodes an entry, or returns nil if its kind is unknown to this version.
     init?(json: [UInt8]) {
         guard let stored = try? JSON.decode(Stored.self, from: json) else { return nil }
-        guard stored.header.version.counter < Int.max / 2 else { return nil }
         self.init(stored, json: json)
     }
 
@@ -137,6 +136,9 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         switch stored.header.name {
         case .key:
             return stored.end.map { .keyEnd($0, owner: stored.owner) }
+        case .item where stored.header.version.counter == .max:
+            // No later version could remove it. A key needs no later version, because its earliest expiry wins.
+            return .removed
         case .item(.app(let id)):
             guard let settings = stored.settings else { return .removed }
             guard var app = settings.app(id: id) else { return nil }

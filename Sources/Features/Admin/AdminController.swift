@@ -157,6 +157,7 @@ package struct AdminController: Sendable {
         guard let key = context.requester.attribution.details.keyDigest else { throw .keyMissing }
         var change = ChangeRequest(action, by: try context.requireClient().id, holding: key)
         change.authorAddress = context.requester.address
+        change.isFromSession = !request.headers.contains(.authorization)
         change.precondition = Self.precondition(of: request)
         change.isForced = try context.query.flag("force")
 

@@ -42,6 +42,8 @@ extension Response {
         switch rejection {
         case .authorRevoked:
             self = error(.unauthorized, .keyUnknown)
+        case .keyRequired:
+            self = error(.forbidden, .adminKeyRequired)
         case .invalid(let problems):
             self.init(rejecting: problems, in: language)
         case .secretRejected(let failure):

@@ -41,6 +41,8 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     /// response while it is still sending. Set it for a server that rejects an upload with such an object and then
     /// stops reading.
     package var endsAtEarlyJSON = false
+    /// Whether the request may use a connection that earlier or later requests use too.
+    package var sharesConnection = true
 
     package init(
         _ url: HTTPURL,

@@ -20,7 +20,8 @@ extension EasyHandle {
         keepsConnection: Bool
     ) throws(CurlError) {
         try setTimeouts(total: min(timeout, Self.maxTimeout), connect: request.connectTimeout)
-        try setConnection(for: request, keepsConnection: keepsConnection && !request.isLargeUpload)
+        let sharesConnection = request.sharesConnection && !request.isLargeUpload
+        try setConnection(for: request, keepsConnection: keepsConnection && sharesConnection)
         try setAddresses(addresses, of: request.firstHop)
         try setTLS(caFile: request.caFile, keepsConnection: keepsConnection)
         try setRequestLine(of: request)

@@ -103,19 +103,23 @@ struct AppCommand: ParsableCommand {
             commandName: "set",
             abstract: Localized(
                 en: "Update an app's settings. Anything you don't specify is left unchanged.",
-                zh: "修改应用配置；AppSecret 和未指定的配置保持不变。"
+                zh: "修改应用配置；未指定的配置保持不变。"
             ).translated
         )
 
         @Argument(help: appidHelp) var appid: String
         @OptionGroup var options: AppOptions
         @OptionGroup var unset: UnsetOption
-        @Flag(help: SecretOptions.forceHelp) var force = false
+        @OptionGroup var secret: SecretOptions
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            let patch = try unset.patch(with: options.settings())
-            let response = try await node.put(path(of: appid), patch, onlyIf: .exists, isForced: force)
+            var settings = try options.settings()
+            if secret.secretFile != nil {
+                settings["secret"] = try secret.read()
+            }
+            let patch = try unset.patch(with: settings)
+            let response = try await node.put(path(of: appid), patch, onlyIf: .exists, isForced: secret.force)
             try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
         }
     }

@@ -8,7 +8,7 @@ import Localization
 ///
 /// The secret is never passed as an argument, because other users could see it.
 struct SecretOptions: ParsableArguments {
-    static let forceHelp = ArgumentHelp(
+    private static let forceHelp = ArgumentHelp(
         en: "Save the change even if the secret cannot be verified with WeChat.",
         zh: "无法向微信验证 AppSecret 时也照样保存。"
     )

@@ -58,8 +58,7 @@ package enum AdminPhrase {
                 zh: "管理员拥有全部权限，可以访问所有应用并读取真实 token，请勿用于业务程序。"
             )
         }
-        // The response to a report contains the token too.
-        let getsToken = permissions.contains(.read) || permissions.contains(.refresh)
+        let getsToken = permissions.contains(.read)
         let getsPass = permissions.contains(.call)
         return switch (getsToken, getsPass) {
         case (true, false):

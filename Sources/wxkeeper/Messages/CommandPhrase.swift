@@ -114,7 +114,7 @@ package enum CommandPhrase {
     )
 
     /// The startup banner for a node that uses the default key.
-    package static func greeting(tokenCommand: String, url: String, consoleKeyPath: String) -> Localized {
+    package static func greeting(tokenCommand: String, url: String, consoleKeySource: String) -> Localized {
         Localized(
             en: """
 
@@ -122,7 +122,7 @@ package enum CommandPhrase {
 
                   \(verbatim: tokenCommand)
 
-                Console: \(url)/ (log in with the key in \(verbatim: consoleKeyPath))
+                Console: \(url)/ (log in with the key in \(verbatim: consoleKeySource))
 
                 """,
             zh: """
@@ -131,7 +131,7 @@ package enum CommandPhrase {
 
                   \(verbatim: tokenCommand)
 
-                控制台： \(url)/ （用 \(verbatim: consoleKeyPath) 里的密钥登录）
+                控制台： \(url)/ （用 \(verbatim: consoleKeySource) 里的密钥登录）
 
                 """
         )

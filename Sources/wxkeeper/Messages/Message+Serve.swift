@@ -126,6 +126,16 @@ extension Message {
         )
     }
 
+    static let clusterSecretIsKey = Message(
+        code: "cluster-secret-is-key",
+        severity: .warning,
+        summary: Localized(
+            en: "a client uses the cluster secret as its key, so it could act as a node",
+            zh: "有客户端的密钥与集群密钥相同，该客户端可以冒充节点"
+        ),
+        advice: Localized(en: "rotate cluster.secret to a new random value", zh: "请重新生成并更换 cluster.secret")
+    )
+
     package static func subscriberCannotPull(_ subscriber: String, client: String, exists: Bool) -> Message {
         let reason =
             if exists {

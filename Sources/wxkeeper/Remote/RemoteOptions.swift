@@ -70,7 +70,9 @@ struct RemoteOptions: ParsableArguments {
         }
 
         let target = needsKey ? try await targetWithKeys() : Target(url: try nodeURL(), keys: [])
-        let request = CurlRequest(target.url.appending(path: path, query: parameters), headers: headers, caFile: caFile)
+        var request = CurlRequest(target.url.appending(path: path, query: parameters), headers: headers, caFile: caFile)
+        // Without a key, we have not checked who is listening, so a later request with a key must not follow this one.
+        request.sharesConnection = needsKey
         return try await send(request, to: target, timeout: Self.getTimeout + wait)
     }
 
@@ -85,6 +87,8 @@ struct RemoteOptions: ParsableArguments {
 
         var request = request
         request.headers["Authorization"] = nil
+        // That user could keep the connection open until the node is back.
+        request.sharesConnection = false
         return request
     }
 

@@ -66,7 +66,8 @@ struct DefaultClients {
     func printGreeting(for configuration: Configuration) {
         guard programs != nil else { return }
         let key = DefaultKey(.programs, stateDirectory: configuration.node.state)
-        let consoleKey = admin == nil ? key : DefaultKey(.admin, stateDirectory: configuration.node.state)
+        let adminKey = DefaultKey(.admin, stateDirectory: configuration.node.state)
+        let consoleKey = admin == nil ? "WXKEEPER_ADMIN_KEY" : adminKey.path
         let greeting = Self.greeting(for: configuration, key: key, consoleKey: consoleKey)
 
         // Use a separate thread, because the write can block if nothing is reading standard output.
@@ -81,13 +82,13 @@ struct DefaultClients {
     /// Builds the startup banner.
     ///
     /// It shows the key's path rather than the key, because standard output often ends up in a log.
-    private static func greeting(for configuration: Configuration, key: DefaultKey, consoleKey: DefaultKey) -> String {
+    private static func greeting(for configuration: Configuration, key: DefaultKey, consoleKey: String) -> String {
         let url = configuration.node.localURL.text
         var target = "/token"
         if let app = configuration.apps.first(where: \.hasToken) {
             target += "?appid=\(app.id.rawValue.percentEncoded())"
         }
         let command = #"curl -H "Authorization: Bearer $(cat \#(key.path.shellQuoted))" '\#(url)\#(target)'"#
-        return CommandPhrase.greeting(tokenCommand: command, url: url, consoleKeyPath: consoleKey.path).translated
+        return CommandPhrase.greeting(tokenCommand: command, url: url, consoleKeySource: consoleKey).translated
     }
 }

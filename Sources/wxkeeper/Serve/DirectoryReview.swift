@@ -1,3 +1,4 @@
+import Basics
 import KeeperConfiguration
 import Localization
 import RedisClient
@@ -21,6 +22,15 @@ struct DirectoryReview {
         // A run-time app may have been added before the move to Redis Cluster.
         if directory.configuration.cluster?.redis.isCluster == true {
             errors = directory.configuration.apps.filter { !$0.mirrors.isEmpty }.map { .cannotPublishInCluster($0.id) }
+        }
+
+        // The reader has checked the keys in the file, but not the generated ones.
+        let cluster = directory.configuration.cluster
+        for case let secret? in [cluster?.secret, cluster?.secondarySecret] {
+            let isDropInKey = directory.configuration.apps.contains { $0.acceptsSecretAsKey && $0.secret == secret }
+            if isDropInKey || directory.knows(key: secret.reveal()) {
+                errors.append(.clusterSecretIsKey)
+            }
         }
 
         for subscriber in directory.subscribers {

@@ -24,6 +24,7 @@ struct Keeper {
     private let server: KeeperServer
     private let activeConfiguration: ActiveConfiguration
     private let reloader: Reloader
+    private let announcer: Announcer
     /// Nil if the socket could not be created.
     private let reloadListener: ReloadListener?
     /// Nil on a single node.
@@ -110,6 +111,7 @@ struct Keeper {
             startedWithClients: !loaded.clients.isEmpty,
             logger: logger
         )
+        announcer = Announcer(node: configuration.node, configurationFile: source.file)
         reloadListener = await ReloadListener(
             stateDirectory: configuration.node.state,
             configurationFile: source.file,
@@ -135,7 +137,8 @@ struct Keeper {
     func run(onListening: @escaping @Sendable () -> Void) async throws {
         let stopRequests = StopSignals.stopRequests(timeout: shutdownTimeout, logger: logger)
         let handover = Handover(stopRequests: stopRequests, node: node, drain: drain, logger: logger)
-        let listener = Listener(node: node, server: server) { [reloader] in
+        let listener = Listener(node: node, server: server) { [announcer, reloader] in
+            announcer.announce()
             onListening()
             reloader.startAcceptingRequests()
         }
@@ -144,7 +147,7 @@ struct Keeper {
         // loop keeps running until the last request has been handled and recorded.
         var members = [essential(NodeRunner(node: node)), background(server.callLog)]
         members += backgroundServices.map(background)
-        members += [essential(server.callbacks), essential(listener), essential(handover)]
+        members += [essential(server.callbacks), essential(listener), essential(announcer), essential(handover)]
 
         let group = ServiceGroup(configuration: ServiceGroupConfiguration(services: members, logger: logger))
         try await group.run()

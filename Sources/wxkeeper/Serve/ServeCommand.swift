@@ -116,7 +116,6 @@ struct ServeCommand: AsyncParsableCommand {
         )
         let address = configuration.node.listen.description
         try await keeper.run {
-            LocalNode.announce(configuration.node, configurationFile: config.file)
             logger.log(.listening(address: address), metadata: ["version": "\(Wxkeeper.configuration.version)"])
             Systemd.notifyReady()
             defaultClients.printGreeting(for: keeper.configuration)

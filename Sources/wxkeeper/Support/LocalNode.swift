@@ -8,7 +8,7 @@ import NIOCore
 /// The running node that owns a state directory, which is the only server that may be sent the keys in it.
 ///
 /// Any user of the machine can listen on another loopback port, or on the node's own port while it is stopped. So the
-/// node writes its address to a file, and holds a lock on that file until it exits.
+/// node writes its address to a file, and holds a lock on that file while it is listening.
 struct LocalNode {
     private struct Announcement: Codable {
         let address: String
@@ -36,12 +36,12 @@ struct LocalNode {
         self.address = address
     }
 
-    /// Records that this process is listening.
+    /// Records that this process is listening, until the returned descriptor is closed.
     ///
-    /// If the file cannot be written, the commands ask for a key.
-    static func announce(_ node: NodeSettings, configurationFile: String?) {
+    /// If the file cannot be written, this returns nil and the commands ask for a key.
+    static func announce(_ node: NodeSettings, configurationFile: String?) -> Int32? {
         let resolved = try? SocketAddress.makeAddressResolvingHost(node.listen.host, port: node.listen.port)
-        guard let host = resolved?.ipAddress else { return }
+        guard let host = resolved?.ipAddress else { return nil }
         let announcement = Announcement(
             address: HostPort(host: host, port: node.listen.port).description,
             ports: node.listenAddresses.map(\.address.port),
@@ -51,10 +51,10 @@ struct LocalNode {
 
         // SAFETY: `open` only reads the path and does not retain it.
         let descriptor = unsafe open(path(in: node.state), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { return }
+        guard descriptor >= 0 else { return nil }
         _ = Terminal.write(String(utf8: JSON.encode(announcement)), to: descriptor)
-        // The descriptor stays open, because closing it would release the lock.
         flock(descriptor, LOCK_EX)
+        return descriptor
     }
 
     /// Whether this is the port of `node.listen` or `node.public`.

@@ -225,6 +225,24 @@ import Testing
         #expect(fixture.directory.client(id: "shop") == nil)
     }
 
+    @Test(arguments: [(1 << 62) - 2, Int.max - 1, Int.max])
+    mutating func `a revocation survives a restart, however high the counters are`(counter: Int) throws {
+        let key = try fixture.makeKey(.putClient("shop"))
+        var records = try fixture.make(.rotate("shop")).entries.map { entry in
+            Array(String(utf8: entry.json).replacing(/"counter":\d+/, with: #""counter":\#(counter)"#).utf8)
+        }
+        fixture.merge(records.compactMap(RegistryEntry.init(json:)))
+        if fixture.accepts(key) {
+            records += try fixture.make(.revoke("shop")).entries.map(\.json)
+        }
+
+        var restarted = try TestRegistry()
+        restarted.merge(records.compactMap(RegistryEntry.init(json:)))
+
+        #expect(!restarted.accepts(key))
+        #expect(restarted.directory.client(id: "shop") == nil)
+    }
+
     @Test mutating func `the file wins a name conflict, and the conflict is reported`() throws {
         try fixture.make(.putApp("wxnew"))
         let file = try makeConfiguration(extraApps: "{ appid: wxnew, name: filed, secret: { value: \(appSecret) } }")

@@ -66,6 +66,40 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a generated key is not sent to whoever binds the port during a shutdown`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let node = try await machine.serve()
+            // An unfinished request keeps the process alive without its port, and SIGSTOP then holds it in that state.
+            let script = """
+                import socket, time
+                address = ("127.0.0.1", \(machine.port))
+                key = open(".local/state/wxkeeper/admin.key").read().strip()
+                request = socket.create_connection(address)
+                headers = [f"Authorization: Bearer {key}", "Host: a", "Content-Length: 9", "Expect: 100-continue"]
+                request.send("\\r\\n".join(["PUT /admin/apps/wx1 HTTP/1.1", *headers, "", ""]).encode())
+                request.recv(4096)
+                print("connected", flush=True)
+                server = None
+                while not server:
+                    try: server = socket.create_server(address)
+                    except OSError: time.sleep(0.01)
+                print("bound", flush=True)
+                while True: print(server.accept()[0].recv(4096), flush=True)
+                """
+            let impostor = try await machine.start("python3 -c '\(script)'")
+            try await impostor.waitFor("connected")
+            node.send(.terminate)
+            try await impostor.waitFor("bound")
+            node.send(.suspend)
+
+            try await machine.run("wxkeeper status")
+
+            try await impostor.waitFor("GET /")
+            #expect(!impostor.output.contains("Bearer"))
+        }
+    }
+
     @Test func `a drill stops sending a generated key when its node is killed`() async throws {
         try await Machine.with { machine in
             try machine.configure()
@@ -75,14 +109,20 @@ import WeChatSimulator
 
             await node.kill()
             let impostor = """
-                import socket
+                import contextlib, socket
                 server = socket.create_server(("127.0.0.1", \(machine.port)))
-                for _ in range(30): print(server.accept()[0].recv(4096))
+                for _ in range(30):
+                    connection = server.accept()[0]
+                    with contextlib.suppress(ConnectionError):
+                        print(connection.recv(4096))
+                        connection.send(b"HTTP/1.1 204 No Content\\r\\n\\r\\n")
+                        if connection.recv(4096): print("reused")
                 """
             let requests = try await machine.run("python3 -c '\(impostor)'").checked()
 
             #expect(requests.contains("GET /token"))
             #expect(!requests.contains("Bearer"))
+            #expect(!requests.contains("reused"))
         }
     }
 
@@ -94,7 +134,7 @@ import WeChatSimulator
 
             try await machine.run("wxkeeper client revoke \(client)").checked()
 
-            try await machine.run("wxkeeper token && wxkeeper history && wxkeeper client list").checked()
+            try await machine.run("wxkeeper token").checked()
         }
     }
 
@@ -106,9 +146,56 @@ import WeChatSimulator
             for (options, note) in [
                 ("a --role token --apps all", "gets a real token"), ("b --role gateway --apps all", "gets a pass"),
                 ("c --role monitor", "gets neither"), ("d --role admin", "all apps"),
-                ("e --can refresh --apps all", "gets a real token"),
+                ("e --can refresh --apps all", "requires read"),
             ] {
                 #expect(try await machine.run("wxkeeper client add \(options)").errors.contains(note))
+            }
+        }
+    }
+
+    @Test func `the generated key for programs has the token role`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+
+            #expect(
+                try await machine.run("wxkeeper client list").output.contains(/default +file +read,refresh,login +all/)
+            )
+        }
+    }
+
+    @Test func `changing the kind of an app requires its secret`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            try await machine.run("wxkeeper app import \(appid)").checked()
+            let change = "wxkeeper app set \(appid) --force --kind"
+
+            #expect(try await machine.run("\(change) wecom --corpid ww1 --unset api").errors.contains("--secret-file"))
+            try await machine.run("echo \(appSecret) | \(change) mini-program --secret-file -").checked()
+        }
+    }
+
+    @Test func `a console session cannot obtain an admin key`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            try await machine.run("wxkeeper client add deputy --role admin").checked()
+            let key = try await machine.run("printf %s $(cat .local/state/wxkeeper/admin.key)").checked()
+            let curl = "curl -s -b jar -c jar -w '%{http_code}' -H 'Content-Type: application/json' \(machine.address)"
+            let login = try await machine.run(#"\#(curl)/login -d '{"key":"\#(key)"}'"#).checked()
+            let proof = try #require(login.firstMatch(of: /"proof":"(\w+)"/)).1
+
+            for (request, status) in [
+                (#"new -X PUT -d '{"can":["admin"]}'"#, "403"),
+                ("deputy/rotate -d {}", "403"),
+                (#"shop -X PUT -d '{"apps":"all"}'"#, "200"),
+                (#"shop -X PUT -d '{"can":["admin"]}'"#, "403"),
+                ("deputy/rotate -d {} -H 'Authorization: Bearer \(key)'", "200"),
+                ("deputy -X DELETE", "200"),
+            ] {
+                let reply = try await machine.run("\(curl)/admin/clients/\(request) -H 'X-Wxkeeper-Session: \(proof)'")
+                #expect(reply.output.hasSuffix(status), "\(request)")
             }
         }
     }

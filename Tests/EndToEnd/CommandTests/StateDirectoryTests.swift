@@ -40,6 +40,33 @@ import Testing
         }
     }
 
+    @Test(arguments: [".local/state/wxkeeper", ".local"])
+    func `a world-writable directory causes a warning`(directory: String) async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.run("mkdir -p .local/state/wxkeeper && chmod 777 \(directory)").checked()
+
+            let check = try await machine.run("wxkeeper check --config a.yaml")
+
+            #expect(check.terminationStatus == .exited(0))
+            #expect(check.errors.contains("\(directory) is world-writable"))
+        }
+    }
+
+    @Test func `a cluster secret cannot be a configured or a generated key`() async throws {
+        try await withClusterNode { machine, redis in
+            let check = "WXKEEPER_STATE=. wxkeeper check --config a.yaml"
+            for variable in ["WXKEEPER_CLUSTER_SECRET", "WXKEEPER_CLUSTER_SECONDARY_SECRET"] {
+                let result = try await machine.run("\(variable)=\(clientKey) \(check)")
+                #expect(result.errors.contains("clients[0].key: conflicts with cluster.sec"))
+            }
+
+            try machine.configure(clusterSection(redis, secret: clientKey))
+            let result = try await machine.run("echo \(clientKey) >client.key && \(check)")
+            #expect(result.errors.contains("uses the cluster secret as its key"))
+        }
+    }
+
     private func withClusterNode(_ body: (Machine, RedisServer) async throws -> Void) async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)

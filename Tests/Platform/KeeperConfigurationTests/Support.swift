@@ -40,7 +40,7 @@ func expectOne(_ problems: [Problem], containing text: String, sourceLocation: S
 
 /// Returns a `cluster` section with the given Redis URL and extra settings.
 func cluster(_ redis: String, _ keys: String = "") -> String {
-    "cluster: { redis: '\(redis)', secret: { env: S }, \(keys) }\n"
+    "cluster: { redis: '\(redis)', secret: { value: 'cluster-${S}' }, \(keys) }\n"
 }
 
 /// Returns an `apps` section that adds settings to `wx1`.

@@ -160,9 +160,9 @@ extension TestConfiguration {
     /// `bot` is restricted to a few paths, `far` to a remote network, and `slow` to one call per second. `wide` is
     /// unrestricted.
     static let gatewayClients = [
-        client("bot", "can: [call, refresh], apps: [wx1], calls: [/cgi-bin/message/, /cgi-bin/media/, /cgi-bin/echo]"),
-        client("wide", "can: [call, refresh], apps: all"),
-        client("far", "can: [call, refresh], apps: [wx1], from: [10.0.0.0/8]"),
-        client("slow", "can: [call, refresh], apps: [wx1], limits: { calls: 1/s }"),
+        client("bot", "can: [call], apps: [wx1], calls: [/cgi-bin/message/, /cgi-bin/media/, /cgi-bin/echo]"),
+        client("wide", "can: [call], apps: all"),
+        client("far", "can: [call], apps: [wx1], from: [10.0.0.0/8]"),
+        client("slow", "can: [call], apps: [wx1], limits: { calls: 1/s }"),
     ].joined()
 }

@@ -128,6 +128,19 @@ extension Message {
         advice: Localized(en: "get the current version, then retry your change", zh: "请重新读取后再修改")
     )
 
+    static let adminKeyRequired = Message(
+        code: "admin-key-required",
+        severity: .info,
+        summary: Localized(
+            en: "a console session is not enough to add or edit an admin, or to rotate its key",
+            zh: "添加、修改管理员或更换管理员密钥，需要再次验证身份"
+        ),
+        advice: Localized(
+            en: "enter your admin key again, or send it as `Authorization: Bearer KEY`",
+            zh: "请重新输入管理员密钥，或通过 `Authorization: Bearer KEY` 发送"
+        )
+    )
+
     package static func lastAdmin(_ item: Inventory.Item) -> Message {
         Message(
             code: "last-admin",

@@ -49,7 +49,12 @@ extension JSONValue {
             }
         }
 
-        _ = App(section, takesVariables: false, mirrorSupport: MirrorSupport(directory.configuration.cluster))
+        let app = App(section, takesVariables: false, mirrorSupport: MirrorSupport(directory.configuration.cluster))
+        // The kind decides which server gets the secret, and an admin must not redirect a secret that it does not know.
+        let keepsSecret = app.secret != nil && patch.members["secret"] == nil
+        if keepsSecret, let previous = directory.app(id: id.rawValue), previous.kind != app.kind {
+            section.key("secret").reject(.secretRequiredForKind)
+        }
         try Self.finish(section, after: patch)
     }
 

@@ -33,6 +33,16 @@ extension ProblemText {
         zh: "未设置；请设置该环境变量，或用 --config 指定配置文件"
     )
 
+    static let secretRequiredForKind = ProblemText(
+        en: "required when the kind changes. Enter the secret again (on the command line, with --secret-file)",
+        zh: "修改应用类型时必须重新填写 AppSecret（命令行请加 --secret-file）"
+    )
+
+    static let refreshWithoutRead = ProblemText(
+        en: "refresh requires read, because a report returns the token. Add read, or remove refresh",
+        zh: "上报接口会返回 token，所以 refresh 必须和 read 一起授予；请加上 read，或去掉 refresh"
+    )
+
     // MARK: Warnings about secrets
 
     package static let publicConfiguration = ProblemText(
@@ -47,6 +57,16 @@ extension ProblemText {
         en: "this file is world-readable. Use chown to give it to the user that runs wxkeeper, then chmod 400 it",
         zh: "所有用户都能读这个文件；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 400"
     )
+
+    static func worldWritable(directory: String) -> ProblemText {
+        ProblemText(
+            en: """
+                \(verbatim: directory) is world-writable, so any user can plant keys or replace the node's data. Use \
+                chmod o-w on it, or choose a private directory
+                """,
+            zh: "所有用户都能写入 \(verbatim: directory)，密钥和数据可能被篡改；请对它执行 chmod o-w，或改用专用目录"
+        )
+    }
 
     package static let adminHasAllApps = ProblemText(
         en: "this list is ignored, because an admin can access every app. Remove the list or the admin permission",

@@ -46,6 +46,9 @@ extension Client {
         if isAdmin, id == Self.defaultID {
             section.key("can").reject(found: .adminForDefault, allowed: .separateAdminClient)
         }
+        if permissions.contains(.refresh), !permissions.contains(.read), !isAdmin {
+            section.key("can").reject(.refreshWithoutRead)
+        }
         apps = Self.apps(section.key("apps").required(if: !isAdmin), isKnown: isKnown)
         if isAdmin, apps != nil {
             section.key("apps").warn(.adminHasAllApps)

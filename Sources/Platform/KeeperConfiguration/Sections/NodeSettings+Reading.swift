@@ -83,11 +83,13 @@ extension NodeSettings {
     /// The directory must be writable only if `isEssential` is true. A cluster node can serve tokens without it.
     static func state(in section: ConfigNode, isEssential: Bool) -> String {
         let value = section.key("state", or: "WXKEEPER_STATE")
-        guard let directory = value.read(.writableDirectory, value.reader.resolve) else {
-            return defaultState(value.reader.environment)
-        }
-        if isEssential, !DirectoryPath.isWritable(directory) {
+        let chosen = value.read(.writableDirectory, value.reader.resolve)
+        if isEssential, let chosen, !DirectoryPath.isWritable(chosen) {
             value.reject(allowed: .writableDirectory)
+        }
+        let directory = chosen ?? defaultState(value.reader.environment)
+        if let exposed = DirectoryPath.firstWorldWritable(atOrAbove: directory) {
+            value.warn(.worldWritable(directory: exposed))
         }
         return directory
     }

@@ -58,11 +58,9 @@ package struct Client: Sendable, Equatable {
     package var networks: [Network] = []
     package var limits = Limits()
 
-    /// Creates the client for `WXKEEPER_CLIENT_KEY`.
-    ///
-    /// It lacks the `call` permission, so that the drop-in paths return real tokens.
+    /// Creates the client for `WXKEEPER_CLIENT_KEY`, which has the `token` role.
     package init(defaultKey key: Secret) {
-        self.init(id: Self.defaultID, key: key, apps: nil, permissions: [.read, .refresh, .login, .observe, .operate])
+        self.init(id: Self.defaultID, key: key, apps: nil, permissions: [.read, .refresh, .login])
     }
 
     /// Creates the client for `WXKEEPER_ADMIN_KEY`.

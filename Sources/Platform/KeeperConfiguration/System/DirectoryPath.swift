@@ -1,4 +1,5 @@
 import Glibc
+import SystemPackage
 
 /// Helpers for directory paths.
 package enum DirectoryPath {
@@ -17,5 +18,24 @@ package enum DirectoryPath {
         let isMissing = errno == ENOENT
         guard isMissing, path != "." else { return false }
         return isWritable(parent(of: path))
+    }
+
+    /// Returns the directory if every user can write to it, or else a parent in which every user can replace it.
+    static func firstWorldWritable(atOrAbove path: String) -> String? {
+        if permissions(of: path).contains(.otherWrite) { return path }
+
+        var directory = path
+        while directory.contains("/") {
+            directory = parent(of: directory)
+            // In a sticky directory such as /tmp, users can rename only their own entries.
+            let permissions = permissions(of: directory)
+            if permissions.contains(.otherWrite), !permissions.contains(.saveText) { return directory }
+        }
+        return nil
+    }
+
+    /// Empty unless the path is a directory that we can inspect.
+    private static func permissions(of path: String) -> FilePermissions {
+        (try? FilePath(path + "/.").stat().permissions) ?? []
     }
 }

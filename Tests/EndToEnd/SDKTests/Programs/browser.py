@@ -517,10 +517,32 @@ def chooses_each_role(operator):
     ]:
         operator.press("Edit", "编辑")
         operator.enter({"role": role})
+        if role == "admin":
+            operator.enter({"admin-key": ADMIN_KEY})
         operator.expect_text("#access-note", note)
         operator.confirm()
         assert settings_at(path) == {**before, **changes}
     admin("DELETE", path)
+
+
+def enters_the_key_again_to_get_an_admin_key(operator):
+    def confirm_with_key():
+        for wrong_key in ["", "not-the-admin-key"]:
+            operator.enter({"admin-key": wrong_key})
+            operator.submit()
+            operator.expect_text("[data-name=admin-key] .field-errors", operator.localized("valid", "有效"))
+        operator.enter({"admin-key": ADMIN_KEY})
+        operator.submit()
+        assert read_status(operator.page.text_content("#new-key")) == 200
+        operator.close_dialog()
+
+    operator.open("clients")
+    operator.press("Add client", "添加客户端")
+    operator.enter({"id": "deputy", "role": "admin"})
+    confirm_with_key()
+    operator.press("Rotate key", "更换密钥")
+    confirm_with_key()
+    admin("DELETE", "/admin/clients/deputy")
 
 
 def imports_an_app_from_the_file(operator):
@@ -743,6 +765,7 @@ def perform_common_tasks(operator, rid):
     finds_who_still_uses_the_old_key(operator)
     paginates_and_searches_without_losing_focus(operator)
     adds_edits_rotates_and_revokes_a_client(operator)
+    enters_the_key_again_to_get_an_admin_key(operator)
     adds_an_app_changes_its_secret_and_removes_it(operator)
     checks_every_view_at_every_width(operator)
     sees_the_view_below_many_long_alarms(operator)

@@ -213,9 +213,9 @@ export function secretValue(values, name) {
 }
 
 /** Patches an app or a client. Fails if `entry` has changed since it was loaded, rather than undoing that change. */
-export async function editEntry(path, entry, patch) {
+export async function editEntry(path, entry, patch, headers) {
   try {
-    const saved = await request("PUT", path, patch, { "If-Match": `"${entry.version}"` });
+    const saved = await request("PUT", path, patch, { ...headers, "If-Match": `"${entry.version}"` });
     // Otherwise a form that is opened before the next poll would start from the old version.
     updateResource(path, saved);
     return saved;
@@ -229,9 +229,9 @@ export async function editEntry(path, entry, patch) {
 }
 
 /** Creates an app or a client. A name conflict is reported as an error on the `nameKey` field. */
-export async function addEntry(path, nameKey, body) {
+export async function addEntry(path, nameKey, body, headers) {
   try {
-    return await request("PUT", path, body, { "If-None-Match": "*" });
+    return await request("PUT", path, body, { ...headers, "If-None-Match": "*" });
   } catch (error) {
     if (error.status === 412 || error.status === 409) throw fieldError(nameKey, error.message);
     throw error;

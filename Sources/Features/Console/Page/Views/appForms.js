@@ -58,6 +58,7 @@ export function showEditApp(app) {
 
 function appFields(app) {
   const isNew = !app.appid;
+  const keepSecretHint = t("Leave empty to keep it, unless you change the kind.", "留空表示不修改；修改类型时必须重新填写。");
   const tokenTypes = [
     ["stable", t("Stable", "稳定版"), t("Recommended", "推荐")],
     ["classic", t("Classic", "普通版"), t("Invalidates other programs' tokens", "会顶掉其他程序获取的 token")],
@@ -76,7 +77,7 @@ function appFields(app) {
       "Token reads and gateway calls for this app will fail. Its tickets, JS-SDK domains and mirrors will be removed.",
       "保存后，该应用的 token 读取和网关调用都会失败，ticket、JS 安全域名和 Redis 镜像的配置也会删除。",
     )),
-    secretField("secret", "AppSecret", app.has_secret ? t("Leave empty to keep it.", "留空表示不修改。") : secretHint()),
+    secretField("secret", "AppSecret", app.has_secret ? keepSecretHint : secretHint()),
     choiceField("checkbox", "tickets", t("Tickets to manage", "同时维护的 ticket"), tickets, app.tickets ?? []),
     advancedAppFields(app),
   ];

@@ -2,7 +2,7 @@
 
 import {
   addEntry, adminPath, advancedFields, choiceField, editEntry, fieldError, listField, listValue, requiredName,
-  showField, showForm, showOutcome, textField, textValue,
+  secretField, showField, showForm, showOutcome, textField, textValue,
 } from "../Parts/dialog.js";
 import { element, patch } from "../Parts/dom.js";
 import { formatList, timeAgo } from "../Parts/format.js";
@@ -31,7 +31,8 @@ export function showAddClient() {
   const defaults = { apps: [], can: ROLES.token };
   async function submit(values) {
     const id = requiredName(values, "id");
-    const client = await addEntry(adminPath("clients", id), "id", clientSettings(values, defaults));
+    const settings = clientSettings(values, defaults);
+    const client = await withAdminKey(values, headers => addEntry(adminPath("clients", id), "id", settings, headers));
     location.hash = href("clients", id);
     showNewKey(t(`Added ${id}`, `已添加 ${id}`), client);
   }
@@ -52,7 +53,7 @@ export function showEditClient(client) {
     // The form shows the default limits too. Sending them back would record a spurious change in the history.
     const keepsLimits = LIMIT_NAMES.every(name => settings.limits[name] === (client.limits[name] ?? null));
     if (keepsLimits) delete settings.limits;
-    const receipt = await editEntry(path, client, settings);
+    const receipt = await withAdminKey(values, headers => editEntry(path, client, settings, headers));
     showOutcome(t(`Saved ${client.id}`, `已保存 ${client.id}`), t("Its key stays the same.", "密钥保持不变。"), receipt);
   }
   showForm({
@@ -62,6 +63,26 @@ export function showEditClient(client) {
     onChange: updateClientFields,
     submit,
   });
+}
+
+function adminKeyField() {
+  const hint = t("To confirm, enter the key that you logged in with.", "此操作涉及管理员，请再次输入登录时使用的密钥。");
+  return secretField("admin-key", t("Your admin key", "你的管理员密钥"), hint);
+}
+
+/** Calls `send(headers)` with the key from `adminKeyField`, if it is shown. A session alone cannot change an admin. */
+async function withAdminKey(values, send) {
+  if (!values.has("admin-key")) return send({});
+
+  const key = values.get("admin-key").trim();
+  const invalidKey = fieldError("admin-key", t("Enter a valid admin key.", "请输入有效的管理员密钥。"));
+  const isValidInHeader = /^[!-~]+$/.test(key);
+  if (!isValidInHeader) throw invalidKey;
+  try {
+    return await send({ Authorization: `Bearer ${key}` });
+  } catch (error) {
+    throw error.status === 401 ? invalidKey : error;
+  }
 }
 
 function roleOf(permissions) {
@@ -85,6 +106,7 @@ function clientFields(client) {
     notice("accent", { id: "access-note", role: "status" }),
     choiceField("radio", "scope", t("Apps", "可访问的应用"), scopes, [hasAllApps ? "all" : "some"]),
     appsField(hasAllApps ? [] : client.apps),
+    adminKeyField(),
     restrictionFields(client),
   ];
 }
@@ -140,6 +162,7 @@ function updateClientFields(form) {
 
   const isAdmin = can.includes("admin");
   const choosesApps = !isAdmin && form.elements.role.value !== "monitor";
+  showField(form, "admin-key", isAdmin);
   showField(form, "scope", choosesApps);
   showField(form, "apps", choosesApps && form.elements.scope.value === "some");
   showField(form, "calls", !isAdmin && can.includes("call"));
@@ -154,7 +177,7 @@ function accessNote(can) {
       "管理员可访问全部应用，拥有全部权限。/token 返回真实 token，SDK 拿到的则是通行证。",
     );
   }
-  const getsToken = can.includes("read") || can.includes("refresh");
+  const getsToken = can.includes("read");
   if (getsToken && can.includes("call")) {
     return t(
       "An SDK gets a pass, which works only through wxkeeper. The key can still get the real token.",
@@ -208,7 +231,8 @@ function ownKeyWarning(client) {
 export function showRotateKey(client) {
   async function submit(values) {
     const grace = values.get("grace")?.trim() ?? values.get("period");
-    const result = await request("POST", `${adminPath("clients", client.id)}/rotate`, { grace });
+    const path = `${adminPath("clients", client.id)}/rotate`;
+    const result = await withAdminKey(values, headers => request("POST", path, { grace }, headers));
     showNewKey(t(`New key for ${client.id}`, `${client.id} 的新密钥`), result);
   }
   const gracePeriods = [
@@ -229,6 +253,7 @@ export function showRotateKey(client) {
       )),
       choiceField("radio", "period", t("Old key expires", "旧密钥何时失效"), gracePeriods, ["24h"]),
       textField("grace", t("Expires after", "保留时长"), t("Such as 15m or 36h, up to 720h.", "如 15m、36h，最长 720h。")),
+      client.can.includes("admin") && adminKeyField(),
       ownKeyWarning(client),
     ],
     onChange: form => showField(form, "grace", form.elements.period.value === "custom"),

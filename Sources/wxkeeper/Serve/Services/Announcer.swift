@@ -1,0 +1,51 @@
+import Glibc
+import KeeperConfiguration
+import ServiceLifecycle
+import Synchronization
+
+/// Tells local commands that the port belongs to this node, and withdraws that before the port closes.
+///
+/// The process outlives its port while it finishes requests, and any user can bind the port then. See `LocalNode`.
+final class Announcer: Service {
+    private enum State {
+        case starting
+        case announced(descriptor: Int32)
+        case withdrawn
+    }
+
+    /// How long the port stays open for a command that has just read the announcement and is about to connect.
+    private static let connectTime = Duration.milliseconds(250)
+
+    private let node: NodeSettings
+    private let configurationFile: String?
+    private let hasGeneratedKeys: Bool
+    private let state = Mutex(State.starting)
+
+    init(node: NodeSettings, configurationFile: String?) {
+        self.node = node
+        self.configurationFile = configurationFile
+        hasGeneratedKeys = [.admin, .programs].contains { DefaultKey($0, stateDirectory: node.state).exists }
+    }
+
+    /// Call this once the port is bound.
+    func announce() {
+        state.withLock { state in
+            guard case .starting = state else { return }
+            guard let descriptor = LocalNode.announce(node, configurationFile: configurationFile) else { return }
+            state = .announced(descriptor: descriptor)
+        }
+    }
+
+    func run() async throws {
+        try await gracefulShutdown()
+        state.withLock { state in
+            if case .announced(let descriptor) = state {
+                close(descriptor)
+            }
+            state = .withdrawn
+        }
+        if hasGeneratedKeys {
+            try await Task.sleep(for: Self.connectTime)
+        }
+    }
+}
