@@ -25,8 +25,6 @@ package struct KeeperServer: Sendable {
     package let callbacks: CallbackService
 
     let resources: ServerResources
-    let tokens: Tokens
-
     /// Prepares the server and the features.
     ///
     /// Nothing starts until you run each component.
@@ -47,9 +45,10 @@ package struct KeeperServer: Sendable {
             limits: limits,
             keyring: node.keyring,
             outcomes: node.outcomes,
+            onRequest: traffic.recorder.add,
             logger: logger
         )
-        tokens = Tokens(node: node, logger: logger)
+        let tokens = Tokens(node: node, logger: logger)
         callLog = CallLogService(traffic: traffic, node: node, resources: resources)
         callbacks = CallbackService(broker: broker, node: node, resources: resources, logger: logger)
 
@@ -63,7 +62,7 @@ package struct KeeperServer: Sendable {
             resources: resources,
             logger: logger
         )
-        routes += ConsoleRoutes.all(node: node, tokens: tokens, resources: resources)
+        routes += ConsoleRoutes.all(node: node, resources: resources)
         routes += AdminController(node: node, traffic: traffic, resources: resources).routes
         routes += callLog.routes
         routes += callbacks.routes
@@ -72,17 +71,15 @@ package struct KeeperServer: Sendable {
         gateway = Gateway(
             tokens: tokens,
             authenticator: authenticator,
-            recorder: traffic.recorder,
             resources: resources,
             ownPaths: routes.filter { $0.audience != .sdk }.map(\.path) + [MetricsController.path]
         )
-        let sources: [any MetricsSource] = [tokens, resources, gateway, callLog, callbacks]
+        let sources: [any MetricsSource] = [resources, gateway, callLog, callbacks]
         routes.append(MetricsController(node: node, sources: sources, renderQueue: resources.renderQueue).route)
 
         http = try NodeServer(
             routes: routes,
             fallback: { [gateway] in await gateway.respond(to: $0, query: $1.query, from: $1.requester) },
-            observer: traffic.recorder,
             resources: resources,
             isReady: { node.isReady },
             logger: logger

@@ -8,7 +8,7 @@ import Threads
 
 /// Records who called what: the call log, daily usage, where each key was used, and alarms about calls.
 ///
-/// A request only adds a record to the `recorder`. Once a second, `run` writes the records to the store and reads the
+/// The server passes its records to the `recorder`. Once a second, `run` writes the records to the store and reads the
 /// results of the other nodes' calls. Queries are served from the store, and cover the whole cluster.
 package final class Traffic: Sendable {
     private static let period = Duration.seconds(1)
@@ -53,9 +53,9 @@ package final class Traffic: Sendable {
         var writer = TrafficWriter(store: store, keyring: keyring, recorder: recorder, logger: logger)
         var monitor = TrafficMonitor(node: node, store: store, keyring: keyring, usageReader: usageReader)
         while await Task.pause(for: Self.period) {
-            let summaries = await writer.flush()
+            let calls = await writer.flush()
             let alarms = await monitor.alarms(
-                adding: summaries,
+                adding: calls,
                 ownUsage: writer.ledger.own,
                 writeError: writer.lastError,
                 isStoreWorking: isStoreWorking(),

@@ -1,3 +1,4 @@
+import Alarms
 import FoundationEssentials
 package import HTTPServer
 import HTTPTypes
@@ -14,13 +15,12 @@ package struct CallbackService: Service {
     package let routes: [Route]
 
     private let broker: EventBroker
-    private let receiver: CallbackReceiver
     private let node: any NodeAPI
 
     package init(broker: EventBroker, node: any NodeAPI, resources: ServerResources, logger: Logger) {
         self.broker = broker
         self.node = node
-        receiver = CallbackReceiver(broker: broker, node: node, budget: resources.budget, log: resources.log)
+        let receiver = CallbackReceiver(broker: broker, node: node, budget: resources.budget, log: resources.log)
 
         let pushes = CallbackController(receiver: receiver)
         let events = EventsController(broker: broker, node: node, budget: resources.budget)
@@ -33,7 +33,7 @@ package struct CallbackService: Service {
         let tests = TestPushController(broker: broker, operationSlots: resources.operationSlots, logger: logger)
         routes = [
             Route(.get, "/callback/{name}", for: .anyone, use: pushes.check).madePublic(),
-            Route(.post, "/callback/{name}", for: .anyone, use: pushes.push).madePublic(),
+            Route(.post, "/callback/{name}", for: .anyone, use: pushes.push).madePublic().counted(as: .push),
             Route(.get, "/events", for: .client(.listen), parameters: ["appid", "wait", "push"], use: events.fetch),
             Route(.post, "/events/ack", for: .client(.listen), use: events.acknowledge),
             Route(.get, "/inbox", for: .client(.observe), use: inbox.show),
@@ -67,7 +67,6 @@ extension CallbackService: MetricsSource {
 
     /// Adds the cluster-wide backlog and this node's inbox size and counters.
     package func addMetrics(to metrics: inout MetricsText) {
-        metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", receiver.counts)
         metrics.add(
             "deliveries_total",
             "Attempts to deliver an event to a subscriber.",

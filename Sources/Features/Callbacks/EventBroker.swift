@@ -228,11 +228,12 @@ package final class EventBroker: Sendable {
     }
 
     private func recordReply(of subscriber: Subscriber.ID, failure: DeliveryFailure?) {
-        outcomes.record(
-            RequestOutcome(of: .reply, by: .subscriber(id: subscriber.description), failure: failure?.message)
-        )
+        let series = OutcomeSeries(of: .reply, by: .subscriber(id: subscriber.description))
         if let failure {
+            outcomes.addFailure(failure.message, to: series)
             monitor.recordFailure(failure, of: subscriber)
+        } else {
+            outcomes.addServed(to: series)
         }
     }
 

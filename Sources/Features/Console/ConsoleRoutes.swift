@@ -3,13 +3,12 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 package import KeeperNode
-package import TokenAPI
 
 /// The console's routes.
 package enum ConsoleRoutes {
     /// The console's files, its login, and the status and history that it displays.
-    package static func all(node: any NodeAPI, tokens: Tokens, resources: ServerResources) -> [Route] {
-        let status = StatusController(node: node, tokens: tokens, renderQueue: resources.renderQueue)
+    package static func all(node: any NodeAPI, resources: ServerResources) -> [Route] {
+        let status = StatusController(node: node, recorder: resources.recorder, renderQueue: resources.renderQueue)
         let login = LoginController(sessions: resources.sessions, limiter: resources.limiter, log: resources.log)
 
         let observer = Route.Audience.client(.observe)

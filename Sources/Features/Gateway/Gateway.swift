@@ -1,6 +1,6 @@
 import Alarms
 import Basics
-package import CallLog
+import CallLog
 import FoundationEssentials
 package import HTTPServer
 import HTTPTypes
@@ -33,7 +33,6 @@ package final class Gateway: Sendable {
     /// Limits the failed keyless calls in the call log, for all addresses together.
     private let keylessFailureLimiter = AddressLimiter(100, per: .seconds(3600))
     private let log: RequestLog
-    private let recorder: TrafficRecorder
     private let directory: CurrentDirectory
     private let ownPaths: OwnPaths
 
@@ -43,7 +42,6 @@ package final class Gateway: Sendable {
     package init(
         tokens: Tokens,
         authenticator: CallerAuthenticator,
-        recorder: TrafficRecorder,
         resources: ServerResources,
         ownPaths: [String]
     ) {
@@ -51,7 +49,6 @@ package final class Gateway: Sendable {
         limiter = resources.limiter
         log = resources.log
         self.authenticator = authenticator
-        self.recorder = recorder
         self.ownPaths = OwnPaths(ownPaths)
 
         let configuration = directory.value.configuration
@@ -74,9 +71,6 @@ package final class Gateway: Sendable {
     /// The number of accepted calls whose response has not been sent yet.
     package var callsInFlight: Int { clientSlots.count + keylessSlots.count }
 
-    /// The number of calls since the node started, including retries.
-    package var callCounts: [CallCounter.Series: Int] { upstream.counter.counts }
-
     /// Forwards a request to WeChat or rejects it, and returns nil if the request is not meant for WeChat.
     ///
     /// Rejections look like WeChat's own errors, with HTTP 200 and an errcode. The exception is a call that may have
@@ -84,11 +78,11 @@ package final class Gateway: Sendable {
     package func respond(to request: Request, query: RequestParameters, from requester: Requester) async -> Response? {
         let start = ContinuousClock.now
         let path = WeChatPath(request.uri.path)
-        var response: Response?
-        var failure: APIError?
+        let response: Response
         var isRejected = false
         do {
-            response = try await dispatch(request, to: path, query: query, from: requester)
+            guard let relayed = try await dispatch(request, to: path, query: query, from: requester) else { return nil }
+            response = relayed
         } catch {
             let mayHaveExecuted = error.status == .gatewayTimeout
             // A revocation aborts the request body, so report it as the cause. But if the call was already sent, keep
@@ -96,18 +90,24 @@ package final class Gateway: Sendable {
             let revocation = mayHaveExecuted ? nil : requester.revocation
             let cause = revocation ?? error
             log.record(cause, from: requester.address, isThrottled: !shouldLog(cause, requester.directory))
-            isRejected = cause.status.kind == .clientError
-            failure = mayHaveExecuted ? cause : cause.inWeChatStyle
-            response = failure.map { Response($0, to: request) }
-        }
-        guard let response else { return nil }
 
-        let took = ContinuousClock.now - start
-        let call = CallRecord(to: path, query: query, from: requester, response: response, failure: failure, took: took)
-        if let call {
-            recorder.recordCall(call, isLogged: shouldRecord(call, isRejected: isRejected, requester.directory))
+            let failure = mayHaveExecuted ? cause : cause.inWeChatStyle
+            requester.attribution.update { $0.setFailure(failure, query: query, from: requester) }
+            isRejected = cause.status.kind == .clientError
+            response = Response(failure, to: request)
         }
-        recordOutcome(of: call, to: path, failure: failure, from: requester)
+
+        requester.attribution.update { record in
+            record.kind = path.isLogin ? .login : .call
+            record.path = path.recorded(knownTo: requester.directory)
+            record.call?.respondedAt = .now
+            record.call?.duration = .now - start
+            record.call?.status = response.status.code
+            record.classifyResponse(in: requester.directory)
+            if !shouldList(record, isRejected: isRejected, requester.directory) {
+                record.call?.isListed = false
+            }
+        }
         return response
     }
 
@@ -148,7 +148,14 @@ package final class Gateway: Sendable {
         case .appSecret:
             return try await logins.forward(request, to: path, query: query, from: requester)
         case .keyless(let permission, let server):
-            return try await keylessCalls.forward(request, to: path, at: server, needing: permission, from: requester)
+            return try await keylessCalls.forward(
+                request,
+                to: path,
+                query: query,
+                at: server,
+                needing: permission,
+                from: requester
+            )
         case .rejected(let reason):
             // No key would help, so the response is the same with or without one.
             let client = (try? authenticator.caller(of: request, to: path, query: query, from: requester))?.client.id
@@ -166,60 +173,21 @@ package final class Gateway: Sendable {
         return limiter.tryToAdmit(client, .loggedRejections) == .admitted
     }
 
-    /// Tells the server how to count the request, since the response has HTTP 200 even if it failed.
-    private func recordOutcome(of call: CallRecord?, to path: WeChatPath, failure: APIError?, from requester: Requester)
-    {
-        var ownError = failure?.message
-        // A program that keeps sending a real token gets both errors. Count them as one, with the advice for operators.
-        if ownError == .realToken {
-            ownError = .realTokenAgain(address: requester.address)
-        }
-        let kind: RequestOutcome.Kind =
-            switch path.handling {
-            case .appSecret: .login
-            case .token, .tokenIfNamed, .keyless, .rejected: .call
-            }
-        requester.attribution.update { details in
-            details.kind = kind
-            details.client = call?.client
-            details.resource = call?.path
-            details.wait = .milliseconds(call?.milliseconds ?? 0)
-            details.error = ownError ?? details.error
-            if let call, details.error == nil {
-                details.recordResult(of: call, in: requester.directory)
-            }
-        }
-    }
-
     /// Whether a call gets an entry in the call log.
     ///
     /// Rejections cost the caller nothing, so one client in a loop could push all other failures out of the log. So
     /// could a scanner with keyless calls, if a proxy gives it a private address.
-    private func shouldRecord(_ call: CallRecord, isRejected: Bool, _ directory: Directory) -> Bool {
-        if call.client.isEmpty, call.hasFailed { return keylessFailureLimiter.admits(.unspecified) }
-        guard isRejected, let client = directory.client(id: call.client) else { return true }
+    private func shouldList(_ record: RequestRecord, isRejected: Bool, _ directory: Directory) -> Bool {
+        if record.client == "", CallRecord(record)?.hasFailed == true {
+            return keylessFailureLimiter.admits(.unspecified)
+        }
+        guard isRejected, let client = record.client.flatMap(directory.client(id:)) else { return true }
         return limiter.tryToAdmit(client, .recordedRejections) == .admitted
     }
 }
 
 extension Gateway: MetricsSource {
     package func addMetrics(to metrics: inout MetricsText) {
-        let callCounts = callCounts
-        let calls = callCounts.map { series, count in
-            let labels: KeyValuePairs = [
-                "app": series.app, "client": series.client, "path": series.path, "errcode": series.errcode,
-            ]
-            return MetricsText.Sample(labels, count)
-        }
-        metrics.add("gateway_calls_total", "Calls forwarded to WeChat, including retries.", samples: calls)
-
-        // The call metrics are labelled by appid, so dashboards look up app names in `app_info`.
-        let directory = directory.value
-        let calledApps = Set(callCounts.keys.map(\.app)).sorted().compactMap(directory.app(id:))
-        let apps = metrics.includesAllApps ? directory.configuration.apps : calledApps
-        let names = apps.map { MetricsText.Sample(["app": $0.id.rawValue, "name": $0.name], 1) }
-        metrics.add("app_info", "Labels for the apps used in gateway calls. Always 1.", samples: names)
-
         metrics.add("gateway_calls_in_flight", "Gateway calls currently in flight.", callsInFlight)
     }
 }

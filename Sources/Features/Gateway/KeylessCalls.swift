@@ -15,7 +15,9 @@ struct KeylessCalls: Sendable {
     /// It is only meant to stop runaway loops, because one web server sends these calls for all of its users.
     static let maxCallsPerSecond = 10_000
     private static let rateWindow = Duration.seconds(1)
-
+    // Anyone can make us search these parameters for keys, so they are limited. Real calls have about five.
+    private static let maxParameters = 16
+    private static let maxParameterBytes = 1024
     let upstream: Upstream
     let slots: Slots
     let log: RequestLog
@@ -24,11 +26,13 @@ struct KeylessCalls: Sendable {
     func forward(
         _ request: Request,
         to path: WeChatPath,
+        query: RequestParameters,
         at server: WeChatPath.Server,
         needing permission: Client.Permission,
         from requester: Requester
     ) async throws(APIError) -> Response {
         let directory = requester.directory
+        try Self.checkSize(of: query)
         guard let queryFields = Call.fields(of: request, to: path, knownTo: directory) else {
             throw APIError(.forbidden, .malformedCall(client: nil))
         }
@@ -36,11 +40,11 @@ struct KeylessCalls: Sendable {
         let isForm = request.method == .post && server == .weChat
         let formFields = isForm ? try await fields(inBodyOf: request) : []
         let safeFormFields = formFields.safeForWeChat(client: nil, directory: directory, log: log)
-        let query = queryFields.safeForWeChat(client: nil, directory: directory, log: log) + safeFormFields
+        let safeFields = queryFields.safeForWeChat(client: nil, directory: directory, log: log) + safeFormFields
         let call =
             isForm
-            ? Call(getting: path, query: query, as: .keyless(server), from: requester)
-            : Call(request, to: path, query: query, as: .keyless(server), from: requester)
+            ? Call(getting: path, query: safeFields, as: .keyless(server), from: requester)
+            : Call(request, to: path, query: safeFields, as: .keyless(server), from: requester)
 
         let address = requester.address
         guard isDirectRequest(request, of: requester), directory.hasClient(at: address, with: permission) else {
@@ -70,8 +74,15 @@ struct KeylessCalls: Sendable {
     private func fields(inBodyOf request: Request) async throws(APIError) -> [QueryField] {
         let body = try await request.collectUnauthenticatedBody()
         let parameters = try RequestParameters(query: RequestParameters(), method: .post, body: body)
-        guard !parameters.exceedsLimit else { throw APIError(.forbidden, .malformedCall(client: nil)) }
+        try Self.checkSize(of: parameters)
         return parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
+    }
+
+    private static func checkSize(of parameters: RequestParameters) throws(APIError) {
+        let byteCount = parameters.pairs.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count }
+        guard parameters.pairs.count <= maxParameters, byteCount <= maxParameterBytes else {
+            throw APIError(.forbidden, .keylessCallTooLarge(maxCount: maxParameters, maxBytes: maxParameterBytes))
+        }
     }
 
     /// Whether the request originated at the caller's address, rather than being relayed from elsewhere.

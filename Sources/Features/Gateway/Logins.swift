@@ -46,7 +46,7 @@ struct Logins: Sendable {
     private func identify(_ parameters: RequestParameters, from requester: Requester) throws(APIError) -> (Client, App)
     {
         let appid = try parameters.require("appid", errcode: 41_002)
-        requester.attribution.update { $0.requestedApp = appid }
+        requester.attribution.record(requestedApp: appid)
         let secret = try parameters.require("secret", errcode: 41_004)
         let directory = requester.directory
         let secretHolder = directory.app(id: appid).flatMap { Directory.KeyHolder(appSecret: secret, of: $0) }
@@ -109,7 +109,7 @@ struct Logins: Sendable {
             // A thrown failure would become errcode -1, and the SDK would retry with a code that is already used.
             let failure = APIError(.badGateway, .loginResponseUnexpected(status: upstreamResponse.status))
             requester.attribution.update { details in
-                details.errcode = failure.status.code
+                details.call?.errcode = failure.status.code
                 details.error = failure.message
             }
             return Response(failure, to: request)

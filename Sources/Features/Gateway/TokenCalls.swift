@@ -55,7 +55,6 @@ struct TokenCalls: Sendable {
         do {
             credential = try await currentCredential(of: app)
         } catch {
-            upstream.counter.count(call, as: .notSent)
             // Drop the errcode of the failed fetch. The caller then gets -1 and may retry, since nothing was sent.
             throw APIError(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
         }

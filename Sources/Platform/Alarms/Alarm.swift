@@ -25,7 +25,7 @@ package struct Alarm: Hashable, Sendable {
     package let kind: String
     package var subject: Subject
     /// Alarms about different apps are reported together if their kinds and messages are equal.
-    package let message: Message
+    package private(set) var message: Message
 
     /// Whether the alarm is sent to the webhook immediately, rather than after it has lasted for a minute.
     package var isUrgent: Bool
@@ -50,10 +50,10 @@ package struct Alarm: Hashable, Sendable {
     ///
     /// A chat message that includes that alarm can omit this one.
     package var explainedBy: Subject?
-    /// The failing programs that share this alarm.
+    /// The names of the failing series that share this alarm.
     ///
-    /// The subject can change as programs join or leave. No all-clear is sent while any of them is in another alarm.
-    var programs: Set<String> = []
+    /// The subject can change as series join or leave. No all-clear is sent while any of them is in another alarm.
+    var series: Set<String> = []
 
     /// Creates an alarm.
     ///
@@ -77,6 +77,13 @@ package struct Alarm: Hashable, Sendable {
 
     /// The token or ticket, or nil if the alarm is about something else.
     package var credentialID: CredentialID? { subject.credentialID }
+
+    /// The alarm without any text from a caller's request.
+    var withoutQuote: Alarm {
+        var alarm = self
+        alarm.message.quote = nil
+        return alarm
+    }
 }
 
 extension [Alarm] {

@@ -23,15 +23,9 @@ package struct MetricsText {
         }
     }
 
-    /// Whether the request asked for a series for every app.
-    ///
-    /// There can be ten thousand apps.
-    package let includesAllApps: Bool
     package private(set) var text = ""
 
-    package init(includesAllApps: Bool) {
-        self.includesAllApps = includesAllApps
-    }
+    package init() {}
 
     package mutating func add(_ name: String, _ help: String, samples: [Sample]) {
         writeHeader(name, help, type: name.hasSuffix("_total") ? "counter" : "gauge")

@@ -24,7 +24,6 @@ package final class NodeServer: Sendable {
     package init(
         routes: [Route],
         fallback: @escaping RouteTable.Fallback,
-        observer: any RequestObserver,
         resources: ServerResources,
         isReady: @escaping @Sendable () -> Bool,
         logger: Logger
@@ -32,7 +31,7 @@ package final class NodeServer: Sendable {
         self.routes = routes
         let configuration = resources.directory.value.configuration
         let gatekeeper = Gatekeeper(limiter: resources.limiter, sessions: resources.sessions)
-        let table = RouteTable(routes: routes, fallback: fallback, gatekeeper: gatekeeper, observer: observer)
+        let table = RouteTable(routes: routes, fallback: fallback, gatekeeper: gatekeeper)
 
         var limits = resources.limits
         // An upload also stalls while WeChat is not reading, and then the client should get the gateway's 504.
@@ -42,7 +41,7 @@ package final class NodeServer: Sendable {
             standardHeaders: StandardHeaders(node: configuration.node.id),
             isOwnPath: table.contains,
             isReady: isReady,
-            outcomes: resources.outcomes
+            recorder: resources.recorder
         )
         mainPort = ServerPort(
             address: configuration.node.listen,
@@ -52,7 +51,7 @@ package final class NodeServer: Sendable {
                 table,
                 directory: resources.directory,
                 log: resources.log,
-                outcomes: resources.outcomes
+                recorder: resources.recorder
             ),
             root: RootResponder(
                 router: table.makeRouter(),
@@ -60,8 +59,7 @@ package final class NodeServer: Sendable {
                 largeHeads: ConnectionTable(limit: ResourceBudget.largeHeads(among: limits.count)),
                 directory: resources.directory,
                 log: resources.log,
-                observer: observer,
-                outcomes: resources.outcomes
+                recorder: resources.recorder
             ),
             logger: logger
         )
@@ -71,7 +69,7 @@ package final class NodeServer: Sendable {
             return
         }
         settings.limits = limits.forPublicPort
-        settings.outcomes = nil
+        settings.recorder = nil
         publicPort = ServerPort(
             address: publicAddress,
             tls: try configuration.node.publicTLS.map(ServerTLS.init),
@@ -83,8 +81,7 @@ package final class NodeServer: Sendable {
                 largeHeads: ConnectionTable(limit: ResourceBudget.largeHeads(among: settings.limits.count)),
                 directory: resources.directory,
                 log: resources.log,
-                observer: observer,
-                outcomes: resources.outcomes
+                recorder: resources.recorder
             ),
             logger: logger
         )
@@ -108,6 +105,9 @@ package final class NodeServer: Sendable {
     ///
     /// - Throws: NIO's `IOError` if an address cannot be bound.
     package func run(onListening: @escaping @Sendable (Int) async -> Void) async throws {
+        // Leaving this scope cancels the recorder, which then processes the last requests.
+        async let _ = mainPort.root.recorder.run()
+
         try await withThrowingDiscardingTaskGroup { group in
             group.addTask {
                 try await self.mainPort.run(on: MultiThreadedEventLoopGroup.singleton, onListening: onListening)

@@ -12,7 +12,7 @@ package struct ServerResources: Sendable {
     let limits: ConnectionLimits
     package let limiter = RateLimiter()
     package let log: RequestLog
-    let outcomes: OutcomeLedger
+    package let recorder: RequestRecorder
     package let sessions: Sessions
     package let renderQueue: RenderQueue
     /// Limits concurrent requests to the `/operate` routes.
@@ -33,11 +33,12 @@ package struct ServerResources: Sendable {
         limits: ConnectionLimits,
         keyring: Keyring,
         outcomes: OutcomeLedger,
+        onRequest: @escaping RequestRecorder.Consumer,
         logger: Logger
     ) throws {
         self.directory = directory
         self.limits = limits
-        self.outcomes = outcomes
+        recorder = RequestRecorder(outcomes: outcomes, consumer: onRequest)
         log = RequestLog(logger)
         sessions = Sessions(keyring: keyring.derived(for: "sessions \(directory.value.configuration.clusterName)"))
         renderQueue = RenderQueue(cap: limits.budget.renders)
@@ -52,13 +53,14 @@ package struct ServerResources: Sendable {
 
 extension ServerResources: MetricsSource {
     package func addMetrics(to metrics: inout MetricsText) {
-        let requests = outcomes.totals.flatMap { labels, total in
-            [("served", total.served), ("failed", total.failed)].map { outcome, count in
-                MetricsText.Sample(["client": labels.client, "kind": labels.kind.rawValue, "outcome": outcome], count)
-            }
+        let requests = recorder.totals.map { labels, count in
+            let outcome = labels.hasFailed ? "failed" : "served"
+            return MetricsText.Sample(
+                ["client": labels.client, "kind": labels.kind.rawValue, "outcome": outcome],
+                count
+            )
         }
         metrics.add("requests_total", "Requests from programs, and whether they were served.", samples: requests)
-        metrics.add("requests_rejected_total", "Rejected requests, by HTTP status.", by: "status", log.rejectionCounts)
         metrics.add("connections", "Open connections.", connections.count)
 
         let certificateSecondsLeft = tls.map { $0.identity.expiry - Date.now.unixSeconds }

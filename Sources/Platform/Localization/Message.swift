@@ -1,8 +1,12 @@
+import Basics
+
 /// User-facing text for `errmsg`, the console, an alarm, the history or the log.
 ///
 /// A message is only text, and never contains a secret. For control flow, use the underlying value, such as a
 /// `FetchFailure` or a `StoreError`. Each module keeps its own messages in a `Messages` directory.
 package struct Message: Error, Localizable, Hashable, Codable, Sendable {
+    private static let maxQuoteBytes = 100
+
     /// Identifies the message in the log and in `/status`.
     ///
     /// Do not change a code, because users search and alert on it. It identifies the text, so it can differ from the
@@ -11,6 +15,10 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
     package let severity: Severity
     /// What happened, without a full stop.
     package var summary: Localized
+    /// Text from a caller's request, shown after the summary.
+    ///
+    /// It is kept apart so that it never reaches the webhook, where it could be a link or mention everyone.
+    package var quote: String?
     /// What to do, starting with the first step.
     package let advice: Localized?
     /// The impact on callers, shown after the advice.
@@ -30,21 +38,23 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
         summary: Localized,
         advice: Localized? = nil,
         consequence: Localized? = nil,
+        quote: String? = nil,
         cause: Message? = nil
     ) {
         self.code = code
         self.severity = severity
         self.summary = summary
+        self.quote = quote?.printable(limit: Self.maxQuoteBytes)
         self.advice = cause?.advice ?? advice
         self.consequence = consequence
         errcode = cause?.errcode
     }
 
-    /// Returns the summary.
+    /// Returns the summary and the quote.
     ///
     /// This is also the text used when the message is interpolated into another.
     package func text(in language: Language = .english) -> String {
-        summary.text(in: language)
+        quotingSummary.text(in: language)
     }
 
     /// The advice, followed by the consequence.
@@ -58,10 +68,15 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
     }
 
     /// The `sentence` in both languages.
-    package var fullText: Localized { summary.followed(by: fullAdvice) }
+    package var fullText: Localized { quotingSummary.followed(by: fullAdvice) }
 
     /// The advice and the consequence as one phrase.
     package var fullAdvice: Localized? { advice?.followed(by: consequence) ?? consequence }
+
+    private var quotingSummary: Localized {
+        guard let quote else { return summary }
+        return Localized(en: "\(summary): \"\(quote)\"", zh: "\(summary)：“\(quote)”")
+    }
 }
 
 extension Localized {

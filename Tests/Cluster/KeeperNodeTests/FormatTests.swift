@@ -111,11 +111,10 @@ import Testing
         #"{"wrongRecipient": {}}"#,
         #"{"caughtUp": {"_0": true}}"#,
         """
-        {"outcomes": {"_0": {"rows": [
-          {"app": "wx1", "countsUserErrors": false, "kind": "call", "program": {"client": {"id": "shop"}},
-           "resource": "/a"},
+        {"outcomes": {"_0": {"suspects": [], "rows": [
+          {"app": "wx1", "kind": "call", "program": {"client": {"id": "shop"}}},
           {"causeVotes": 0, "slices": [
-            {"end": {"nanoseconds": 2}, "failed": 0, "served": 3, "start": {"nanoseconds": 1}, "wait": \(second)}]}]}}}
+            {"start": {"nanoseconds": -2}, "end": {"nanoseconds": -1}, "served": 1, "failed": 0}]}]}}}
         """,
     ])
     func `the peer response format is stable`(reply: String) throws {

@@ -52,7 +52,7 @@ import Testing
     @Test func `a node shares its failing requests`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
-            node.service.outcomes.record(RequestOutcome(of: .call, by: .client(id: "shop"), failure: .inDoubt))
+            node.service.outcomes.addFailure(.inDoubt, to: OutcomeSeries(of: .call, by: .client(id: "shop")))
             var sender = Sender(to: node)
             sender.request.operation = .outcomes
 

@@ -101,8 +101,8 @@ import TokenAPI
         try await TestServer.with { node in
             _ = try await node.get(path, key: "shop-key")
             _ = try await node.get(path, key: "guess")
-            #expect(node.server.tokens.readCount == 1)
-            #expect(node.server.resources.log.rejectionCounts[401] == 1)
+            #expect(node.server.resources.recorder.readCount == 1)
+            #expect(node.failureCount == 1)
         }
     }
 

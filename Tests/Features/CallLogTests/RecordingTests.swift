@@ -130,7 +130,7 @@ import Testing
             let folder = sandbox.path + "/late"
             let store = SQLiteTrafficStore(folder: folder)
             var node = TestNode(store: store)
-            node.recorder.recordUse(ofKey: [1], peer: .unspecified, forwardedFor: nil) { .unspecified }
+            node.recorder.recordUse(ofKey: [1], from: .unspecified)
             for _ in 1...2 {
                 node.call()
                 node.recorder.recordRead(UsageKey(client: "shop", app: "wx1", path: "/token"), hasFailed: false)
@@ -163,16 +163,12 @@ import Testing
         }
     }
 
-    @Test func `an address is resolved only once for repeated uses of a key`() {
+    @Test func `repeated uses of a key from one address are written once`() {
         let recorder = TrafficRecorder(node: NodeName("a"), callLogger: nil)
-        var lookups = 0
-        for forwardedFor in ["10.0.0.1", "10.0.0.2", "10.0.0.1", "10.0.0.2"] {
-            recorder.recordUse(ofKey: [1], peer: .unspecified, forwardedFor: forwardedFor) {
-                lookups += 1
-                return .unspecified
-            }
+        for expectedCount in [1, 0] {
+            recorder.recordUse(ofKey: [1], from: .unspecified)
+            #expect(recorder.take().keyUses.count == expectedCount)
         }
-        #expect(lookups == 2)
     }
 
     @Test func `searching for WeChat's full errmsg matches the rid in it`() {

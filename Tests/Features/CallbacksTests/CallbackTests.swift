@@ -64,30 +64,21 @@ import Testing
 
             #expect(reply.status == 200 && reply.body == "success")
             let metrics = try await node.get("/metrics", key: "the-key-of-the-admin").body
-            #expect(metrics.contains(#"wxkeeper_callbacks_total{outcome="accepted"} 1"#))
+            #expect(metrics.contains(#"wxkeeper_requests_total{client="",kind="push",outcome="served"} 1"#))
             #expect(!node.log.lines.joined().contains("confidential"))
         }
     }
 
-    @Test(arguments: [("192.0.2.1", "192.0.2.1", true), ("192.0.2.1", "192.0.2.2", false), ("::1", "::1", false)])
-    func `a wrong signature can reach the webhook only from a public sender of genuine pushes`(
-        weChat: String,
-        sender: String,
-        canReach: Bool
-    ) async throws {
-        try await TestServer.with(Self.configuration(node: "trusted-proxies: [127.0.0.1]")) { node in
-            _ = try await push(to: node, from: weChat)
-            _ = try await push(to: node, token: "BBBBB", from: sender)
+    @Test func `a rejected push can page only if WeChat has just signed it`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            _ = try await push(to: node, token: "BBBBB")
+            _ = try await push(to: node, age: 1000 * 86_400)
+            _ = try await node.post(check, "<xml/>")
+            _ = try await push(to: node, at: "wxnone")
+            #expect(node.failures.keys.map(\.canPage) == [false, false])
 
-            #expect(node.fake.outcomes.table.rows.keys.map(\.isConclusive) == [canReach])
-        }
-    }
-
-    @Test func `a push from the internet for a made-up app is not shown`() async throws {
-        try await TestServer.with(Self.configuration(node: "trusted-proxies: [127.0.0.1]")) { node in
-            _ = try await push(to: node, at: "wxnone", from: "192.0.2.1")
-
-            #expect(node.fake.outcomes.table.rows.isEmpty)
+            _ = try await push(to: node, aesKey: String(repeating: "B", count: 43))
+            #expect(node.failures.keys.contains { $0.canPage })
         }
     }
 

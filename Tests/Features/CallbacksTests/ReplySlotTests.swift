@@ -1,4 +1,3 @@
-import Alarms
 import Basics
 import HTTPServer
 import KeeperConfiguration
@@ -7,6 +6,7 @@ import Storage
 import TestSupport
 import Testing
 
+@testable import Alarms
 @testable import Callbacks
 @testable import ServerFixtures
 
@@ -55,7 +55,7 @@ import Testing
 
     @Test func `a push that gets no slot counts as a missed reply`() async throws {
         try await pushThreeTimes(slots: 0, queue: nil) { _ in
-            #expect(outcomes.totals.values.map(\.failed) == [3])
+            #expect(outcomes.report.rows.values.map(\.slices.failed) == [3])
         }
     }
 }

@@ -161,7 +161,7 @@ import Testing
             _ = try await node.get("/token", key: "shop-key")
 
             let metrics = try await node.get("/metrics", key: "watcher-key").body
-            #expect(metrics.contains("\nwxkeeper_reads_total 1\n"))
+            #expect(metrics.contains(#"kind="token",outcome="served"} 1"#))
             #expect(metrics.contains(#"wxkeeper_credential_errcode{app="wx1",type="stable",name="商城"} 40164"#))
             for file in ["prometheus/alerts.yml", "grafana/wxkeeper.json"] {
                 let text = try readFile("\(repositoryPath)/deploy/\(file)")

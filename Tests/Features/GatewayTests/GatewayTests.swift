@@ -41,10 +41,9 @@ import WeChatSimulator
             let metrics = try await node.get("/metrics", key: "admin-key").body
             for client in ["bot", "wide"] {
                 #expect(
-                    metrics.contains(#"calls_total{app="wx1",client="\#(client)",path="/cgi-bin/echo",errcode="0"} 1"#)
+                    metrics.contains(#"requests_total{client="\#(client)",kind="call",outcome="served"} 1"#)
                 )
             }
-            #expect(metrics.contains(#"app_info{app="wx1",name="商城"} 1"#))
         }
     }
 
@@ -111,16 +110,12 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a single client cannot flood the log or the metrics`() async throws {
+    @Test func `a single client cannot flood the log`() async throws {
         try await TestServer.withSimulatorAndToken { node, _ in
             let connection = try await node.connect()
-            for number in 0..<110 {
-                _ = try await connection.send(http("GET /cgi-bin/media/\(number)", key: "bot-key"))
-            }
             for _ in 0..<200 {
                 _ = try await connection.send(http("GET /a/b?access_token=far-key"))
             }
-            #expect(node.server.gateway.callCounts.count == 101)
             #expect(node.log.lines.count < 200)
         }
     }

@@ -26,6 +26,15 @@ import Testing
         }
     }
 
+    @Test(arguments: [(17, 1), (2, 300)])
+    func `a call without a key has lower limits`(count: Int, wordCount: Int) async throws {
+        let query = (1...count).map { "p\($0)=" + String(repeating: "a;", count: wordCount) }.joined(separator: "&")
+        try await TestServer.withScriptedWeChat(clients: bot) { node, _ throws in
+            #expect(try await node.get("/sns/auth?" + query).errcode == 48001)
+            #expect(try await node.post("/sns/auth", query).errcode == 48001)
+        }
+    }
+
     @Test(arguments: [100, 200])
     func `a call or login with over 100 parameters is rejected`(count: Int) async throws {
         let excess = parameters(count: count)

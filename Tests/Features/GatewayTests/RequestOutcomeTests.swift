@@ -1,9 +1,15 @@
+import Basics
+import ClusterLab
+import Gateway
 import Localization
+import NIOCore
+import TestSupport
 import Testing
 import WeChatSimulator
 
 @testable import Alarms
 @testable import CallLog
+@testable import HTTPServer
 @testable import KeeperServer
 @testable import ServerFixtures
 
@@ -12,37 +18,40 @@ import WeChatSimulator
     private static let login = "/sns/jscode2session?appid=wx1&secret=web-key&js_code=x&grant_type=authorization_code"
     private static let clients =
         TestConfiguration.gatewayClients + TestConfiguration.client("web", "can: [login], apps: all")
-    private static let shop = RequestOutcome.Program.client(id: "shop")
-
+    private static let shop = OutcomeSeries.Program.client(id: "shop")
+    private static let far = OutcomeSeries.Program.rejectedKey(
+        address: "127.0.0.1",
+        hash: Crypto.sha256("far".utf8).prefix(3).hex
+    )
     @Test(arguments: [
         (http("GET /token?appid=wxK", key: "shop-key"), shop, "app-not-allowed"),
         (http("DELETE /token", key: "shop-key"), shop, "wrong-method"),
         (http("GET /events", key: "shop-key"), shop, "permission-missing"),
         (http("GET /api\(dropIn)shop-key"), shop, "wrong-base-url"),
         (http("GET /cgi-bin/menu/get?access_token=bot-key"), .client(id: "bot"), "gateway.path"),
-        (http("GET \(dropIn)far-key"), .lockedOut(client: "far", address: "127.0.0.1"), "address-not-allowed"),
-        (http("GET /token", key: "guess"), .unknown(address: "127.0.0.1", credential: nil), "key-unknown"),
-        ("nonsense\r\n\r\n", .unknown(address: "127.0.0.1", credential: nil), "malformed-request"),
+        (http("GET \(dropIn)far-key"), far, "address-not-allowed"),
+        (http("GET /token", key: "guess"), .unauthenticated(address: "127.0.0.1"), "key-unknown"),
+        ("nonsense\r\n\r\n", .unauthenticated(address: "127.0.0.1"), "malformed-request"),
     ])
     func `a rejection counts against its program`(
         request: String,
-        program: RequestOutcome.Program,
+        program: OutcomeSeries.Program,
         code: String
     ) async throws {
         try await TestServer.with(TestConfiguration.standard + Self.clients) { node in
             _ = try await node.send(request)
 
-            let rows = node.fake.outcomes.table.rows
-            #expect(Set(rows.keys.map(\.program)) == [program])
-            #expect(Set(rows.values.map(\.cause?.code)) == [code])
+            #expect(node.failures.keys.map(\.program) == [program])
+            #expect(node.failures.values.map(\.code) == [code])
         }
     }
 
-    @Test func `each ticket type is judged separately`() async throws {
+    @Test func `all unknown apps of a client are one series`() async throws {
         try await TestServer.with { node in
-            _ = try await node.get("/ticket?appid=wx1&type=agent_config", key: "shop-key")
-
-            #expect(node.fake.outcomes.table.rows.keys.contains { $0.resource == "agent_config" })
+            for number in 1...3 {
+                _ = try await node.get("/token?appid=wxmadeup\(number)", key: "shop-key")
+            }
+            #expect(node.failures.count == 1)
         }
     }
 
@@ -53,14 +62,17 @@ import WeChatSimulator
         (["X-Forwarded-For: 203.0.113.7, 10.0.0.2"], false),
         (["X-Forwarded-For: 10.0.0.2", "Forwarded: for=unknown"], false),
     ])
-    func `a wrong secret can reach the webhook only from a private address`(
+    func `a wrong, expired or locked-out key can reach the webhook only from a private address`(
         headers: [String],
         canReach: Bool
     ) async throws {
-        try await TestServer.with { node in
-            _ = try await node.get(Self.dropIn + TestConfiguration.appSecret, headers: headers)
-
-            #expect(node.fake.outcomes.table.rows.keys.contains { $0.isConclusive } == canReach)
+        let expired = "  - { id: old, apps: all, key: { value: a-key-that-has-expired, until: 2020-01-01 } }\n"
+        let lockedOut = TestConfiguration.client("away", "apps: all, from: [192.168.0.0/16]")
+        try await TestServer.with(TestConfiguration.standard + expired + lockedOut) { node in
+            for key in [TestConfiguration.appSecret, "a-key-that-has-expired", "away-key"] {
+                _ = try await node.get(Self.dropIn + key, headers: headers)
+            }
+            #expect(Set(node.failures.keys.map(\.canPage)) == [canReach])
         }
     }
 
@@ -68,19 +80,59 @@ import WeChatSimulator
         try await TestServer.with { node in
             _ = try await node.get("/token?wxk_0123456789abcdef0123456789ab", key: "shop-key")
 
-            let cause = try #require(node.fake.outcomes.table.rows.values.first?.cause)
+            let cause = try #require(node.failures.values.first)
             #expect(!cause.text(in: .english).contains("wxk_"))
         }
     }
 
-    @Test func `a locked-out key that is sent from many addresses cannot hide a failing client`() async throws {
-        try await TestServer.with(TestConfiguration.standard + Self.clients) { node in
-            for host in 1...OutcomeTable.maxRowsPerPool {
-                _ = try await node.get(Self.dropIn + "far-key", headers: ["X-Forwarded-For: 2001:db8::\(host)"])
-            }
-            _ = try await node.get("/events", key: "shop-key")
+    @Test(arguments: [
+        http("GET /token?evil=1", key: "shop-key"),
+        http("GET /metrics?apps=evil", key: "watcher-key"),
+        http("GET /cgi-bin/evil?access_token=bot-key"),
+        http("GET /cgi-bin/message/evil?access_token=bot-key"),
+    ])
+    func `a caller's text appears only in a failure's quote`(request: String) async throws {
+        let notFound: ScriptedWeChat.Script = { _ in "HTTP/1.1 404 Not Found\r\n\r\n" }
+        try await TestServer.withScriptedWeChat(clients: Self.clients, responding: notFound) { node, _ in
+            _ = try await node.send(request)
 
-            #expect(node.fake.outcomes.table.rows.keys.contains { $0.program == Self.shop && $0.isConclusive })
+            var cause = try #require(node.failures.values.first)
+            #expect(cause.quote?.contains("evil") == true)
+            cause.quote = nil
+            #expect(!"\(cause)".contains("evil"))
+        }
+    }
+
+    @Test func `a malformed number appears only in a failure's quote`() {
+        let error = #expect(throws: APIError.self) {
+            try RequestParameters(query: ArraySlice("wait=<@all>".utf8)).number("wait", max: 30)
+        }
+        #expect(error?.message.summary.text(in: .english) == "invalid value for wait")
+    }
+
+    @Test func `counts are exact when a batch overflows`() throws {
+        try EmbeddedConnection.withServer { server in
+            let recorder = server.resources.recorder
+            for number in 0..<2 * RequestRecorder.maxBatchSize {
+                recorder.add(RequestRecord(kind: .token, client: "c\(number)"))
+                recorder.add(RequestRecord(kind: .token, client: "shop"))
+            }
+            #expect(!server.callLog.traffic.recorder.take().usage.isEmpty)
+            #expect(recorder.readCount == 4 * RequestRecorder.maxBatchSize)
+        }
+    }
+
+    @Test func `a call whose caller leaves before the response has failed`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            wechat.arm(SimulatedFault(.delay, endpoint: .message, delayAfter: .seconds(4)))
+            let connection = try await node.connect()
+            connection.write(http("POST \(TestServer.messageTarget)", body: #"{"touser":"u"}"#))
+            try await eventually("the call is sent") { node.server.gateway.callsInFlight == 1 }
+            try await Task.sleep(for: .milliseconds(300))
+            connection.channel.close(promise: nil)
+
+            try await eventually("it has failed") { node.failures.values.map(\.code) == ["caller-left"] }
+            #expect(node.server.callLog.traffic.recorder.take().failed.map(\.error) == ["caller-left"])
         }
     }
 
@@ -90,7 +142,7 @@ import WeChatSimulator
                 _ = try await node.get(target)
             }
 
-            #expect(node.fake.outcomes.table.rows.keys.map(\.countsUserErrors) == [true])
+            #expect(node.failures.isEmpty)
             let metrics = try await node.get("/metrics", key: "watcher-key").body
             #expect(metrics.contains(#"wxkeeper_requests_total{client="web",kind="login",outcome="served"} 1"#))
         }
@@ -101,8 +153,8 @@ import WeChatSimulator
             wechat.put(SimulatedApp(id: "wx1", secret: "reset"))
             _ = try await node.get(Self.login)
 
-            let logins = OutcomeSeries(program: .client(id: "web"), kind: .login, app: "wx1")
-            let advice = node.fake.outcomes.table.rows[logins]?.cause?.advice()
+            let logins = OutcomeSeries(of: .login, by: .client(id: "web"), app: "wx1")
+            let advice = node.failures[logins]?.advice()
             #expect(advice?.contains("`wxkeeper app set-secret wx1`") == true)
         }
     }
@@ -113,8 +165,8 @@ import WeChatSimulator
             wechat.arm(SimulatedFault(.status(status), endpoint: .message))
             _ = try await node.send(http("POST /cgi-bin/message/custom/send?access_token=bot-key"))
 
-            let calls = OutcomeSeries(program: .client(id: "bot"), kind: .call, app: "wx1")
-            #expect(node.fake.outcomes.table.rows[calls]?.cause?.advice()?.contains(words) == true)
+            let calls = OutcomeSeries(of: .call, by: .client(id: "bot"), app: "wx1")
+            #expect(node.failures[calls]?.advice()?.contains(words) == true)
             #expect(node.server.callLog.traffic.recorder.take().failed.count == 1)
         }
     }
@@ -125,6 +177,7 @@ import WeChatSimulator
                 _ = try await node.get("/sns/userinfo?access_token=guess")
             }
 
+            node.server.resources.recorder.flush()
             #expect(node.server.callLog.traffic.recorder.take().failed.count == 100)
         }
     }

@@ -7,6 +7,8 @@ import Testing
 @testable import NodeFixtures
 
 @Suite struct OutcomeTests {
+    typealias Program = OutcomeSeries.Program
+
     /// Three nodes behind a round-robin balancer, with a fake clock.
     private struct Cluster {
         var tables = [OutcomeTable](repeating: OutcomeTable(), count: 3)
@@ -16,28 +18,34 @@ import Testing
         var tracker = AlarmTracker()
 
         /// Sends requests at every step, each time to the next node.
-        mutating func run(for seconds: Int, every step: Int = 5, _ requests: (_ node: Int) -> [RequestOutcome]) {
+        mutating func run(for seconds: Int, every step: Int = 5, _ requests: (_ node: Int) -> [Request]) {
             for _ in 0..<seconds / step {
                 turn = (turn + 1) % tables.count
-                for outcome in requests(turn) {
-                    tables[turn].add(outcome, at: now)
+                for request in requests(turn) {
+                    if let failure = request.failure {
+                        tables[turn].addFailure(failure, to: request.series, after: request.wait, at: now)
+                    } else {
+                        tables[turn].addServed(1, to: request.series, at: now)
+                    }
                 }
                 now = now + .seconds(step)
-                let before = tables
-                for node in tables.indices {
-                    tables[node].update(following: before.indices.filter { $0 != node }.map { before[$0] }, at: now)
-                }
             }
         }
 
+        var reports: [OutcomeReport] { tables.map { $0.report(at: now) } }
+
         mutating func alarms() throws -> [Alarm] {
-            let named = tables.enumerated().map { (NodeName("n\($0)"), $1.relative(to: now)) }
+            let earlier = reports
+            for node in tables.indices {
+                tables[node].follow(earlier, failing: detector.failing)
+            }
+            let named = reports.enumerated().map { (NodeName("n\($0)"), $1) }
             let directory = Directory(try makeConfiguration(""))
             return detector.check(Dictionary(uniqueKeysWithValues: named), directory: directory)
         }
 
         /// Fails these clients' requests for six minutes, and returns what the webhook receives.
-        mutating func reports(whileFailing clients: [String]) throws -> [AlarmReport.State] {
+        mutating func pages(whileFailing clients: [String]) throws -> [AlarmReport.State] {
             var states: [AlarmReport.State] = []
             for _ in 1...12 {
                 run(for: 30) { _ in clients.map { failed(by: .client(id: $0)) } }
@@ -87,10 +95,10 @@ import Testing
     }
 
     @Test mutating func `no all-clear is sent for a failing program when another joins or leaves its alarm`() throws {
-        #expect(try cluster.reports(whileFailing: ["shop"]) == [.raised])
-        #expect(try cluster.reports(whileFailing: ["crm", "shop"]) == [.raised])
-        #expect(try cluster.reports(whileFailing: ["shop"]) == [])
-        #expect(try cluster.reports(whileFailing: []) == [.cleared, .cleared])
+        #expect(try cluster.pages(whileFailing: ["shop"]) == [.raised])
+        #expect(try cluster.pages(whileFailing: ["crm", "shop"]) == [.raised])
+        #expect(try cluster.pages(whileFailing: ["shop"]) == [])
+        #expect(try cluster.pages(whileFailing: []) == [.cleared, .cleared])
     }
 
     @Test mutating func `the alarm clears when the program has gone away`() throws {
@@ -121,20 +129,51 @@ import Testing
         #expect(try cluster.alarms().count == alarmCount)
     }
 
-    @Test mutating func `user errors are shown only if many requests in a row get one, and are never sent`() throws {
-        var badCode = served()
-        badCode.userError = failed().failure
-        cluster.run(for: 400) { _ in [badCode, badCode, served()] }
-        cluster.run(for: 150, every: 30) { _ in [badCode] }
-        #expect(try cluster.alarms().isEmpty)
+    @Test mutating func `a node that fails every request is named, although a few fail on the others`() throws {
+        cluster.run(for: 90) { node in (1...50).map { node == 2 || $0 == 1 ? failed() : served() } }
 
-        cluster.run(for: 400) { _ in [badCode, served(app: "wx2")] }
-        #expect(try cluster.alarms().map(\.isConsoleOnly) == [true])
+        #expect(try cluster.alarms().first?.message.text().contains("on node n2") == true)
     }
 
-    @Test mutating func `a node that alone fails every request is named`() throws {
-        cluster.run(for: 90) { node in [node == 2 ? failed() : served()] }
-        #expect(try cluster.alarms().first?.message.text().contains("on node n2") == true)
+    @Test(arguments: [Program.client(id: "shop"), .rejectedKey(address: "10.0.0.2", hash: "revoked")])
+    mutating func `an older failure does not hide a new one`(program: Program) throws {
+        let older = failed(.call, by: program, code: "older")
+        cluster.run(for: 400) { _ in [older] }
+        cluster.run(for: 400) { _ in [older, failed()] }
+
+        let paged = try cluster.alarms().filter { !$0.isConsoleOnly }
+        #expect(Set(paged.map(\.subject)).count == 2)
+    }
+
+    @Test(arguments: [600, 3600, 86_400])
+    mutating func `a job that always fails shows at its third run, and stays`(interval: Int) throws {
+        cluster.run(for: 2 * interval, every: interval) { _ in [failed()] }
+        cluster.run(for: 5) { _ in [failed()] }
+        #expect(try cluster.alarms().count == 1)
+
+        cluster.run(for: 600, every: 600) { _ in [] }
+        #expect(try cluster.alarms().count == 1)
+    }
+
+    @Test(arguments: [10, 120])
+    mutating func `nodes exchange nothing once failures have ended`(seconds: Int) throws {
+        cluster.run(for: seconds, every: 10) { _ in (1...190).map { failed(app: "wx\($0)") } }
+        for _ in 1...5 {
+            _ = try cluster.alarms()
+            cluster.run(for: 30, every: 30) { _ in [] }
+        }
+
+        #expect(cluster.reports.flatMap(\.rows).isEmpty)
+    }
+
+    @Test mutating func `a caller's text is shown on the console, but not sent to the webhook`() throws {
+        var request = failed()
+        request.failure?.quote = "<@all>"
+        cluster.run(for: 90) { _ in [request] }
+
+        let alarms = try cluster.alarms()
+        #expect(alarms.map { $0.message.sentence().contains("@all") } == [true])
+        #expect(!"\(AlarmReport.reports(of: alarms, in: .raised))".contains("@all"))
     }
 
     @Test mutating func `fifty programs with one cause share one alarm`() throws {
@@ -143,46 +182,57 @@ import Testing
         #expect(try cluster.alarms().count == 1)
     }
 
-    @Test mutating func `guessed keys are never sent to the webhook, but a repeated one is`() throws {
+    @Test mutating func `guessed keys raise no alarm, but a repeated one does`() throws {
         var guesses = 0
-        func guess() -> RequestOutcome {
+        func guess() -> Request {
             guesses += 1
-            return failed(by: .unknown(address: "10.0.0.2", credential: "\(guesses)"))
+            return failed(by: .rejectedKey(address: "10.0.0.2", hash: "\(guesses)"))
         }
-        cluster.run(for: 330, every: 30) { _ in (1...300).map { _ in guess() } }
-        #expect(try cluster.alarms().map(\.isConsoleOnly) == [true])
-        #expect(cluster.tables.allSatisfy { $0.rows.count <= OutcomeTable.maxRowsPerPool + 1 })
+        cluster.run(for: 330, every: 15) { _ in (1...150).map { _ in guess() } }
+        #expect(try cluster.alarms().isEmpty)
 
-        let stale = failed(by: .unknown(address: "10.0.0.2", credential: "stale"))
-        cluster.run(for: 330, every: 15) { _ in (1...10).map { _ in guess() } + [stale] }
+        let stale = failed(by: .rejectedKey(address: "10.0.0.2", hash: "stale"))
+        cluster.run(for: 330, every: 15) { _ in (1...150).map { _ in guess() } + [stale] }
         #expect(try cluster.alarms().map(\.isConsoleOnly) == [false])
     }
 
-    @Test mutating func `a flood of unknown callers does not hide a client`() throws {
-        let flood = (1...300).map { failed(by: .unknown(address: "\($0)", credential: "guess")) }
-        cluster.run(for: 90, every: 30) { _ in flood + [failed()] }
-        #expect(cluster.tables.allSatisfy { $0.rows.keys.contains { $0.program == .client(id: "shop") } })
+    @Test mutating func `failures in thousands of series neither hide a client nor grow the table`() throws {
+        let flood = (1...2100).map { failed(by: .client(id: "noisy"), app: "wx\($0)", code: "flood") }
+        cluster.run(for: 90, every: 30) { _ in [failed()] + flood }
+
+        #expect(try cluster.alarms().contains { $0.message.text().contains("client shop") })
+        #expect(cluster.tables.allSatisfy { $0.rows.count <= OutcomeTable.maxRows })
     }
 
-    @Test mutating func `forged pushes raise no alarm while genuine ones arrive`() throws {
+    @Test mutating func `pushes with a wrong signature show if they are the majority, and never page`() throws {
         let forged = failed(.push, by: .weChat(isVerified: false))
-        let genuine = RequestOutcome(of: .push, by: .weChat(isVerified: true), app: "wx1", failure: nil)
-        cluster.run(for: 400) { _ in [forged, forged, genuine] }
+        let genuine = Request(series: OutcomeSeries(of: .push, by: .weChat(isVerified: true), app: "wx1"))
+        cluster.run(for: 400) { _ in [forged, genuine, genuine] }
         #expect(try cluster.alarms().isEmpty)
+
+        cluster.run(for: 400) { _ in [forged] }
+        #expect(try cluster.alarms().map(\.isConsoleOnly) == [true])
     }
 }
 
-private func served(_ kind: RequestOutcome.Kind = .login, app: String = "wx1") -> RequestOutcome {
-    RequestOutcome(of: kind, by: .client(id: "shop"), app: app, failure: nil)
+private struct Request {
+    let series: OutcomeSeries
+    var failure: Message?
+    var wait = Duration.zero
+}
+
+private func served(_ kind: OutcomeSeries.Kind = .login, app: String = "wx1") -> Request {
+    Request(series: OutcomeSeries(of: kind, by: .client(id: "shop"), app: app))
 }
 
 private func failed(
-    _ kind: RequestOutcome.Kind = .login,
-    by program: RequestOutcome.Program = .client(id: "shop"),
+    _ kind: OutcomeSeries.Kind = .login,
+    by program: OutcomeSeries.Program = .client(id: "shop"),
     app: String? = "wx1",
+    code: String = "broken",
     advice: String = "fix it"
-) -> RequestOutcome {
+) -> Request {
     let summary = Localized(verbatim: "broken")
-    let cause = Message(code: "broken", severity: .info, summary: summary, advice: Localized(verbatim: advice))
-    return RequestOutcome(of: kind, by: program, app: app, failure: cause)
+    let cause = Message(code: code, severity: .info, summary: summary, advice: Localized(verbatim: advice))
+    return Request(series: OutcomeSeries(of: kind, by: program, app: app), failure: cause)
 }

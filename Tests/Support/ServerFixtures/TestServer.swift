@@ -1,10 +1,13 @@
 import Basics
 import KeeperConfiguration
+import Localization
 import Logging
 import ServiceLifecycle
+import Synchronization
 import TestSupport
 import Testing
 
+@testable import Alarms
 @testable import CallLog
 @testable import Callbacks
 @testable import HTTPServer
@@ -135,4 +138,15 @@ extension TestServer {
         let client = try #require(server.resources.directory.value.client(id: id))
         _ = server.resources.limiter.tryToAdmit(client, .reads, at: .now + .seconds(3600))
     }
+}
+
+extension TestServer {
+    /// The cause of each series' failures, for all requests so far.
+    var failures: [OutcomeSeries: Message] {
+        server.resources.recorder.flush()
+        return fake.outcomes.table.withLock { $0.rows.compactMapValues(\.cause) }
+    }
+
+    /// The number of failed requests in the metrics.
+    var failureCount: Int { server.resources.recorder.totals.filter(\.key.hasFailed).values.reduce(0, +) }
 }

@@ -21,27 +21,27 @@ struct OutcomeMonitor {
     func run() async {
         var detector = FailureDetector()
         while await Task.pause(for: Self.period) {
-            var tables = await peerTables()
-            ledger.update(following: Array(tables.values))
-            tables[table.node.me.name] = ledger.table
+            var reports = await peerReports()
+            ledger.follow(Array(reports.values), failing: detector.failing)
+            reports[table.node.me.name] = ledger.report
 
-            let alarms = detector.check(tables, directory: directory.value)
+            let alarms = detector.check(reports, directory: directory.value)
             let isShared = ledger.timeSinceShared < Self.maxUnsharedTime
             let posted = isShared ? AlarmBoard.Alarms(shared: alarms) : AlarmBoard.Alarms(own: alarms)
             board.set(posted, from: "outcomes")
         }
     }
 
-    private func peerTables() async -> [NodeName: OutcomeTable] {
-        await withTaskGroup(of: (NodeName, OutcomeTable?).self) { group in
+    private func peerReports() async -> [NodeName: OutcomeReport] {
+        await withTaskGroup(of: (NodeName, OutcomeReport?).self) { group in
             for node in table.node.view.peers.map(\.member) {
                 group.addTask { [peers] in (node.name, await peers.outcomes(of: node)) }
             }
-            var tables: [NodeName: OutcomeTable] = [:]
+            var reports: [NodeName: OutcomeReport] = [:]
             for await (name, outcomes) in group {
-                tables[name] = outcomes
+                reports[name] = outcomes
             }
-            return tables
+            return reports
         }
     }
 }

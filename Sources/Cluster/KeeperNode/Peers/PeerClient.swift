@@ -86,10 +86,10 @@ struct PeerClient: Sendable {
     }
 
     /// Asks a node for its recent outcomes, and returns nil if it does not respond.
-    func outcomes(of node: Member) async -> OutcomeTable? {
+    func outcomes(of node: Member) async -> OutcomeReport? {
         let reply = try? await ask(.outcomes, of: node, timeout: Schedule.responseWait)
-        guard case .outcomes(let table) = reply else { return nil }
-        return table
+        guard case .outcomes(let report) = reply else { return nil }
+        return report
     }
 
     /// Asks a node to apply an entry that is in the store.

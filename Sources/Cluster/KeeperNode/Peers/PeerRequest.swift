@@ -49,7 +49,7 @@ struct PeerRequest: Codable {
         case response(RefreshResponse)
         case inventory(Inventory)
         case status(Member)
-        case outcomes(OutcomeTable)
+        case outcomes(OutcomeReport)
         case stepDown(StepDownOutcome)
         case caughtUp(Bool)
         case hasValidKey(Bool)

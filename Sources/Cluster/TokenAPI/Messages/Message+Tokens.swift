@@ -96,11 +96,12 @@ extension Message {
             code: "domain-not-allowed",
             severity: .warning,
             summary: Localized(
-                en: "\(host) is not listed in js-domains for \(app)",
-                zh: "\(host) 不在 \(app) 的 js-domains 中"
+                en: "the page's host is not listed in js-domains for \(app)",
+                zh: "页面的域名不在 \(app) 的 js-domains 中"
             ),
             advice: Localized(en: "add it if the site is yours", zh: "如果是自己的域名，请添加进去")
-                + .howToChange(app: "\(app)", option: "--js-domains")
+                + .howToChange(app: "\(app)", option: "--js-domains"),
+            quote: host
         )
     }
 

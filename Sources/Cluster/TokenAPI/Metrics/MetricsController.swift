@@ -53,7 +53,7 @@ package struct MetricsController: Sendable {
         let measurements = node.measurements
         let detailed = scope == .all ? status.credentials : unhealthy(among: status.credentials)
 
-        var metrics = MetricsText(includesAllApps: scope == .all)
+        var metrics = MetricsText()
         metrics.addState(of: status)
         metrics.addMembers(node.view.members)
         metrics.add(diagnosis.alarms)

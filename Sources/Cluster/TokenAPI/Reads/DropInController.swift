@@ -107,7 +107,7 @@ struct DropInController: Sendable {
 
     private func logIn(with parameters: RequestParameters, from requester: Requester) throws(APIError) -> Login {
         let appid = try parameters.require("appid", errcode: 41_002)
-        requester.attribution.update { $0.requestedApp = appid }
+        requester.attribution.record(requestedApp: appid)
         let app = requester.directory.app(id: appid)
         guard parameters["grant_type"]?.hasSameBytes(as: "client_credential") == true else {
             throw .weChat(40_002, .wrongGrantType)
@@ -171,7 +171,7 @@ struct DropInController: Sendable {
             json.add("expires_in", passes.advertisedLifetimeSeconds)
             return JSONResponse(json)
         }
-        let reading = try tokens.serve(login.app)
+        let reading = try tokens.reading(of: login.app)
         json.add("access_token", reading.credential.token.secret)
         json.add("expires_in", Int(reading.expiresIn))
         return JSONResponse(json, epoch: reading.credential.epoch)
@@ -199,8 +199,7 @@ struct DropInController: Sendable {
         request.requester.attribution.record(app: app)
         let reading: Reading
         do {
-            request.countOutcome(underTicket: name)
-            reading = try tokens.serve(app, ticket: app.ticketType(named: name))
+            reading = try tokens.reading(of: app, ticket: app.ticketType(named: name))
         } catch {
             let isCallerError = error.status != .serviceUnavailable
             throw isCallerError ? .weChat(40_097, error.message) : error

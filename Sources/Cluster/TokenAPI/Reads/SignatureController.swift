@@ -20,7 +20,7 @@ struct SignatureController: Sendable {
         let app = try context.app(named: context.query["appid"])
         let page = try page(at: context.query.require("url", maxBytes: Self.maxURLBytes), of: app)
         let type = try app.ticketType(named: context.query["type"] ?? "jsapi", among: [.jsapi, .agent])
-        let ticket = try tokens.serve(app, ticket: type).credential
+        let ticket = try tokens.reading(of: app, ticket: type).credential
 
         let nonce = Crypto.randomBytes(8).hex
         let timestamp = Date.now.unixSeconds
@@ -38,7 +38,7 @@ struct SignatureController: Sendable {
     func signCard(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         let app = try context.app(named: context.query["appid"])
         let type = try app.ticketType(named: TicketType.card.rawValue)
-        let ticket = try tokens.serve(app, ticket: type).credential
+        let ticket = try tokens.reading(of: app, ticket: type).credential
 
         let nonce = Crypto.randomBytes(8).hex
         let timestamp = Date.now.unixSeconds

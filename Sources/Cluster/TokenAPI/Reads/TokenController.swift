@@ -15,15 +15,14 @@ struct TokenController: Sendable {
     /// `GET /token`.
     func token(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let app = try request.requester.app(named: request.query["appid"], by: request.client)
-        return response(with: try tokens.serve(app), as: "access_token", of: app)
+        return response(with: try tokens.reading(of: app), as: "access_token", of: app)
     }
 
     /// `GET /ticket`.
     func ticket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let app = try request.requester.app(named: request.query["appid"], by: request.client)
-        request.countOutcome(underTicket: request.query["type"])
         let type = try app.ticketType(named: request.query["type"])
-        return response(with: try tokens.serve(app, ticket: type), as: "ticket", of: app)
+        return response(with: try tokens.reading(of: app, ticket: type), as: "ticket", of: app)
     }
 
     /// `POST /token/refresh`: the caller reports that WeChat rejected this token.

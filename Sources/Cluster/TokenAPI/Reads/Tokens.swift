@@ -6,7 +6,6 @@ package import KeeperCore
 package import KeeperNode
 import Localization
 package import Logging
-import Synchronization
 import WeChatAPI
 
 /// Gives handlers access to the node's tokens and tickets, and turns every failure into an `APIError`.
@@ -21,15 +20,10 @@ package final class Tokens: Sendable {
 
     package let node: any NodeAPI
     private let logger: Logger
-    private let served = Atomic(0)
-
     package init(node: any NodeAPI, logger: Logger) {
         self.node = node
         self.logger = logger
     }
-
-    /// The number of responses that contained a token, a ticket or a signature.
-    package var readCount: Int { served.load(ordering: .relaxed) }
 
     /// Returns the app's token or ticket.
     ///
@@ -45,13 +39,6 @@ package final class Tokens: Sendable {
             try app.requireToken()
             throw APIError(.notFound, .appNotFound)
         }
-    }
-
-    /// Like `reading`, but also increments `readCount`.
-    func serve(_ app: App, ticket: TicketType? = nil) throws(APIError) -> Reading {
-        let reading = try reading(of: app, ticket: ticket)
-        served.add(1, ordering: .relaxed)
-        return reading
     }
 
     /// Returns the app that owns the token, if the token is current or was replaced recently enough to still work.
@@ -122,12 +109,6 @@ package final class Tokens: Sendable {
     }
 }
 
-extension Tokens: MetricsSource {
-    package func addMetrics(to metrics: inout MetricsText) {
-        metrics.add("reads_total", "Tokens and tickets served.", readCount)
-    }
-}
-
 extension App {
     /// Throws 404 for an app with `api: none`, with an errcode that SDKs do not retry.
     package func requireToken() throws(APIError) {
@@ -145,13 +126,5 @@ extension App {
         try requireToken()
         guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotConfigured(type, app: id)) }
         return type
-    }
-}
-
-extension ReadRequest {
-    /// Judges each ticket type separately, so that reads of one type cannot hide failures of another.
-    func countOutcome(underTicket name: String?) {
-        guard let type = TicketType.allCases.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else { return }
-        requester.attribution.update { $0.resource = type.rawValue }
     }
 }

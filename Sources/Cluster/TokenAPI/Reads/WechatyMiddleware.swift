@@ -19,7 +19,10 @@ struct WechatyMiddleware: RouterMiddleware {
         guard !request.headers.contains(.authorization), context.query["secret"] != nil else {
             return try await next(request, context)
         }
-        context.requester.attribution.update { $0.kind = .token }
+        context.requester.attribution.update { details in
+            details.kind = .token
+            details.path = "/token"
+        }
         do throws(APIError) {
             return try await Response(dropIn.token(ReadRequest(request, to: "/cgi-bin/token", context: context)))
         } catch {

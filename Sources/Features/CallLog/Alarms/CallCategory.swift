@@ -33,7 +33,7 @@ package enum CallCategory {
             return
         }
         // Our own rejections reuse WeChat's errcodes, but say nothing about its quotas.
-        guard case .errcode(let errcode) = call.cause else {
+        guard call.error == nil, call.errcode != 0 else {
             self = .failure
             return
         }
@@ -44,7 +44,7 @@ package enum CallCategory {
         }
         let userSpecificErrcodes = isWeCom ? Self.weComUserErrcodes : Self.userErrcodes
         self =
-            switch errcode {
+            switch call.errcode {
             case 45_009 where isWeCom: .rateLimited
             case 45_009: .quotaExceeded
             // The mass messaging quota.
@@ -52,7 +52,7 @@ package enum CallCategory {
             case 45_011 where call.path == Self.loginPath: .userError
             case 45_011: .rateLimited
             case 45_033 where isWeCom: .rateLimited
-            default: userSpecificErrcodes.contains(errcode) ? .userError : .failure
+            default: userSpecificErrcodes.contains(call.errcode) ? .userError : .failure
             }
     }
 }

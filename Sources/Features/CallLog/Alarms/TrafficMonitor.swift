@@ -4,7 +4,7 @@ import FoundationEssentials
 import KeeperCore
 import Storage
 
-/// Feeds calls to the `TrafficWatch`.
+/// Feeds calls to the `QuotaWatch`.
 ///
 /// This node's calls are passed in directly. Calls on other nodes are read from the store.
 struct TrafficMonitor {
@@ -15,23 +15,25 @@ struct TrafficMonitor {
 
     private let node: NodeName
     private let usageReader: UsageReader
-    private var tail: LogTail
-    private var watch = TrafficWatch()
+    private var failures: LogTail
+    private var successes: LogTail
+    private var watch = QuotaWatch()
     /// The heaviest users of each exceeded quota.
-    private var clients: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
+    private var clients: [QuotaWatch.Quota: [QuotaWatch.Share]] = [:]
     private var clientsFoundAt = ContinuousClock.now
     private var writeErrors = Debouncer(delay: gracePeriod)
 
     init(node: NodeName, store: any TrafficStore, keyring: Keyring, usageReader: UsageReader) {
         self.node = node
         self.usageReader = usageReader
-        tail = LogTail(.summaries, store: store, keyring: keyring)
+        failures = LogTail(.failed, store: store, keyring: keyring)
+        successes = LogTail(.succeeded, store: store, keyring: keyring)
     }
 
     /// Returns the current alarms.
     ///
     /// - Parameters:
-    ///   - own: The summaries that this node has just tried to write.
+    ///   - own: The calls that this node has just tried to write.
     ///   - ownUsage: This node's usage counts for today.
     ///   - writeError: The error from the last write, if it failed.
     ///   - isStoreWorking: Whether the store works for the rest of the node.
@@ -45,28 +47,21 @@ struct TrafficMonitor {
         at now: ContinuousClock.Instant,
         isWeCom: (AppID) -> Bool
     ) async -> AlarmBoard.Alarms {
-        let isReadable = await readSummaries(isWeCom: isWeCom)
-        // The watch skips these if the store has just returned them.
         watch.observe(own, at: .now, isWeCom: isWeCom)
-        await findClientsIfDue(isStoreReadable: isReadable, own: ownUsage)
+        let failed = try? await failures.newCalls()
+        watch.observe(failed ?? [], at: .now, isWeCom: isWeCom)
+        if failed != nil, watch.awaitsSuccess, let succeeded = try? await successes.newCalls() {
+            watch.observe(succeeded, at: .now, isWeCom: isWeCom)
+        }
+        await findClientsIfDue(isStoreReadable: failed != nil, own: ownUsage)
 
-        let alarms = watch.alarms(at: .now) { [clients] in clients[$0, default: []] }
+        let alarms = watch.alarms(at: .now, clients: clients)
         // Ignore write errors while the whole store is down, because that raises its own alarm.
         let unexplainedError = isStoreWorking ? writeError : nil
         guard let error = writeErrors.debounce(unexplainedError, at: now) else {
             return AlarmBoard.Alarms(shared: alarms)
         }
         return AlarmBoard.Alarms(own: alarms + [.callLogFailing(node, error)])
-    }
-
-    /// Returns false if the store cannot be read.
-    private mutating func readSummaries(isWeCom: (AppID) -> Bool) async -> Bool {
-        for _ in 1...LogTail.maxSteps {
-            guard let step = try? await tail.next() else { return false }
-            watch.observe(step.calls, at: .now, isWeCom: isWeCom)
-            guard step.hasMore else { break }
-        }
-        return true
     }
 
     /// Refreshes the list of each quota's heaviest users.
@@ -80,7 +75,7 @@ struct TrafficMonitor {
         guard hasNewQuota || areOutdated else { return }
         clientsFoundAt = .now
 
-        var clusterClients: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
+        var clusterClients: [QuotaWatch.Quota: [QuotaWatch.Share]] = [:]
         if isStoreReadable, let usage = try? await usageReader.read(BeijingDay(of: .now), isUrgent: hasNewQuota) {
             clusterClients = usage.heaviestClients(of: quotas)
         }

@@ -1,5 +1,7 @@
 import Basics
 package import FoundationEssentials
+package import HTTPServer
+import KeeperCore
 package import Localization
 
 /// One entry in the call log: a request to WeChat through the gateway, and its result.
@@ -41,33 +43,20 @@ package struct CallRecord: Hashable, Sendable {
     var explanation: Localized? {
         error == nil ? Explanation.of(errcode: errcode) : errorMessage
     }
-
-    /// Why the call failed, if it did.
-    var cause: FailedCalls.Cause {
-        if let error { return .own(code: error) }
-        return errcode == 0 ? .status(status) : .errcode(errcode)
-    }
 }
 
-// MARK: Summaries
-
 extension CallRecord {
-    private struct GroupKey: Hashable {
-        let app: String
-        let path: String
-        let cause: FailedCalls.Cause
-    }
-
-    /// Groups calls by app, path and outcome, and returns the last call of each group.
+    /// Creates the entry for a request, or returns nil if it is not a call or its sender is unknown.
     ///
-    /// Calls without an app are skipped.
-    static func summaries(of calls: some Sequence<CallRecord>) -> [CallRecord] {
-        var summaries: [GroupKey: CallRecord] = [:]
-        for var call in calls where !call.app.isEmpty {
-            let groupKey = GroupKey(app: call.app, path: call.path, cause: call.cause)
-            call.rid = nil
-            summaries[groupKey] = call
-        }
-        return summaries.values.sorted { $0.at < $1.at }
+    /// Unauthenticated callers must not be able to fill the log.
+    package init?(_ request: RequestRecord) {
+        guard let call = request.call, let client = request.client else { return nil }
+        self.init(at: call.respondedAt, client: client, app: request.app?.rawValue ?? "", path: request.path)
+        status = call.status
+        errcode = call.errcode
+        rid = call.rid
+        milliseconds = Int(call.duration.milliseconds)
+        error = request.error?.code
+        errorMessage = request.error?.fullText
     }
 }

@@ -29,6 +29,20 @@ struct LogTail {
         self.keyring = keyring
     }
 
+    /// Reads to the end of the log.
+    mutating func newCalls() async throws(StoreError) -> [CallRecord] {
+        // Advance only if every page arrives, or the earlier pages would be lost.
+        var tail = self
+        var calls: [CallRecord] = []
+        for _ in 1...Self.maxSteps {
+            let step = try await tail.next()
+            calls += step.calls
+            guard step.hasMore else { break }
+        }
+        self = tail
+        return calls
+    }
+
     /// Reads the next page, which overlaps the previous page by one batch to detect a reset.
     ///
     /// Positions alone are not enough, because they are reused after the store is flushed or loses writes.

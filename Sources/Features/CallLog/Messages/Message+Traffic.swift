@@ -6,9 +6,11 @@ import Storage
 /// Alarms about the call log, the usage statistics and quotas.
 extension Alarm {
     /// A path exceeded WeChat's daily quota or rate limit.
-    package static func quotaExceeded(_ calls: FailedCalls, isDaily: Bool) -> Alarm {
-        let message: Message = isDaily ? .quotaExceeded(by: calls) : .calledTooOften(by: calls)
-        var alarm = Alarm(message, about: CredentialID(calls.app), name: calls.path, isUrgent: isDaily)
+    static func quotaExceeded(by call: CallRecord, isDaily: Bool, clients shares: [QuotaWatch.Share]) -> Alarm {
+        let clients = shares.list
+        var message: Message = isDaily ? .quotaExceeded(by: call, clients) : .calledTooOften(by: call, clients)
+        message.errcode = call.errcode
+        var alarm = Alarm(message, about: CredentialID(AppID(call.app)), name: call.path, isUrgent: isDaily)
         alarm.remedy = isDaily ? "daily" : nil
         return alarm
     }
@@ -22,17 +24,16 @@ extension Alarm {
 }
 
 extension Message {
-    static func quotaExceeded(by calls: FailedCalls) -> Message {
-        let clients = calls.clientList
-        return Message(
+    static func quotaExceeded(by call: CallRecord, _ clients: Localized?) -> Message {
+        Message(
             code: "quota-exceeded",
             severity: .critical,
             summary: Localized(
                 en: """
-                    today's quota for \(calls.path) is used up (\(calls.cause))\
+                    today's quota for \(call.path) is used up (errcode \(call.errcode))\
                     \(optional: clients, prefix: "; most calls came from ")
                     """,
-                zh: "\(calls.path) 今日额度已用完（\(calls.cause)）\(optional: clients, prefix: "；调用最多的客户端：")"
+                zh: "\(call.path) 今日额度已用完（errcode \(call.errcode)）\(optional: clients, prefix: "；调用最多的客户端：")"
             ),
             advice: Localized(
                 en: """
@@ -44,20 +45,19 @@ extension Message {
                     额度在北京时间零点恢复；也可以到微信后台清零，每月限 10 次
                     """
             )
-        ).about(calls)
+        )
     }
 
-    static func calledTooOften(by calls: FailedCalls) -> Message {
-        let clients = calls.clientList
-        return Message(
+    static func calledTooOften(by call: CallRecord, _ clients: Localized?) -> Message {
+        Message(
             code: "quota-exceeded",
             severity: .warning,
             summary: Localized(
                 en: """
-                    calls to \(calls.path) exceed WeChat's rate limit (\(calls.cause))\
+                    calls to \(call.path) exceed WeChat's rate limit (errcode \(call.errcode))\
                     \(optional: clients, prefix: "; most of today's calls came from ")
                     """,
-                zh: "\(calls.path) 调用频率超限（\(calls.cause)）\(optional: clients, prefix: "；今日调用最多的客户端：")"
+                zh: "\(call.path) 调用频率超限（errcode \(call.errcode)）\(optional: clients, prefix: "；今日调用最多的客户端：")"
             ),
             advice: Localized(
                 en: """
@@ -66,7 +66,7 @@ extension Message {
                     """,
                 zh: "请降低该客户端的调用频率，或者给它设置 limits.calls。限制一般在一分钟或一小时后自动解除"
             )
-        ).about(calls)
+        )
     }
 
     /// WeChat responded to a call with an errcode or an HTTP error.
@@ -76,17 +76,16 @@ extension Message {
             ? Explanation.of(status: call.status)
             : Localized(en: "look up the errcode in WeChat's documentation", zh: "请在微信文档中查询这个错误码")
         let advice = call.explanation ?? generalAdvice
+        let result = call.errcode == 0 ? "HTTP \(call.status)" : "errcode \(call.errcode)"
         var message = Message(
             code: "call-rejected",
             severity: .warning,
-            summary: Localized(
-                en: "WeChat returned \(call.cause) for \(call.path)",
-                zh: "微信对 \(call.path) 返回 \(call.cause)"
-            ),
+            summary: Localized(en: "WeChat returned \(result)", zh: "微信返回 \(result)"),
             advice: Localized(
                 en: "\(advice). `wxkeeper calls --failed` lists the calls",
                 zh: "\(advice)。执行 `wxkeeper calls --failed` 可查看失败的调用"
-            )
+            ),
+            quote: call.path
         )
         message.errcode = call.errcode == 0 ? nil : call.errcode
         return message
@@ -133,19 +132,12 @@ extension Message {
     }
 
     private static let feature = Localized(en: "the call log", zh: "调用记录")
-
-    private func about(_ calls: FailedCalls) -> Message {
-        guard case .errcode(let errcode) = calls.cause else { return self }
-        var message = self
-        message.errcode = errcode
-        return message
-    }
 }
 
-extension FailedCalls {
+extension [QuotaWatch.Share] {
     /// Nil if no client is known.
-    fileprivate var clientList: Localized? {
-        let shares = clients.map { share in
+    fileprivate var list: Localized? {
+        let shares = map { share in
             guard share.failed > 0 else {
                 return Localized(en: "\(share.client) (\(share.calls))", zh: "\(share.client)（\(share.calls) 次）")
             }
@@ -156,15 +148,5 @@ extension FailedCalls {
         }
         guard let first = shares.first else { return nil }
         return shares.dropFirst().reduce(first) { Localized(en: "\($0), \($1)", zh: "\($0)、\($1)") }
-    }
-}
-
-extension FailedCalls.Cause: Localizable {
-    package func text(in language: Language) -> String {
-        switch self {
-        case .errcode(let errcode): "errcode \(errcode)"
-        case .status(let status): "HTTP \(status)"
-        case .own(let code): code.text(in: language)
-        }
     }
 }

@@ -1,13 +1,12 @@
-package import Basics
+import Alarms
+import Basics
 package import FoundationEssentials
+package import HTTPServer
 import KeeperCore
 import Logging
 import Synchronization
 
-/// Records requests in memory until the `TrafficWriter` collects them.
-///
-/// This is the only part of the module on the request path. It costs a short lock and a dictionary update, with no
-/// encoding or encryption.
+/// Turns request records into usage counts, call log entries and key uses, for the `TrafficWriter` to collect.
 package final class TrafficRecorder: Sendable {
     /// Everything recorded since the last `take`.
     struct Buffer {
@@ -25,6 +24,14 @@ package final class TrafficRecorder: Sendable {
         package var usage = 0
     }
 
+    private struct KeyOrigin: Hashable {
+        let digest: [UInt8]
+        let address: IPAddress
+    }
+
+    /// How often a key's use from the same address is written.
+    private static let keyUseInterval = Duration.seconds(10)
+    private static let maxKeyOrigins = 5000
     /// The maximum number of distinct rows to buffer, far more than a node normally sees in a second.
     ///
     /// Further requests are counted in their client's overflow row.
@@ -39,7 +46,7 @@ package final class TrafficRecorder: Sendable {
     private let node: String
     private let callLogger: Logger?
     private let buffer = Mutex(Buffer())
-    private let recentKeyUses = Mutex(RecentKeyUses())
+    private let recentKeyUses = Mutex<[KeyOrigin: ContinuousClock.Instant]>([:])
 
     /// Creates a recorder.
     ///
@@ -51,23 +58,39 @@ package final class TrafficRecorder: Sendable {
 
     package var losses: Losses { currentLosses.withLock { $0 } }
 
+    /// Records `count` identical requests.
+    package func add(_ request: RequestRecord, count: Int) {
+        if let digest = request.keyDigest {
+            recordUse(ofKey: digest, from: request.address)
+        }
+
+        // A ticket read that uses the app's real token has an app but no client.
+        let isIdentified = request.client != nil || request.app != nil
+        if let call = CallRecord(request) {
+            recordCall(call, isListed: request.call?.isListed == true)
+        } else if isIdentified, [.token, .ticket, .report].contains(request.kind) {
+            let key = UsageKey(client: request.client ?? "", app: request.app?.rawValue ?? "", path: request.path)
+            recordRead(key, hasFailed: request.error != nil, count: count)
+        }
+    }
+
     /// Counts a request that the node served itself.
     ///
     /// These requests do not appear in the call log.
-    package func recordRead(_ key: UsageKey, hasFailed: Bool, at now: Date = .now) {
-        let counts = UsageCounts(calls: 1, failed: hasFailed ? 1 : 0, reads: 1)
+    package func recordRead(_ key: UsageKey, hasFailed: Bool, count: Int = 1, at now: Date = .now) {
+        let counts = UsageCounts(calls: count, failed: hasFailed ? count : 0, reads: count)
         buffer.withLock { Self.add(counts, to: key, in: &$0.usage[BeijingDay.Hour(of: now), default: [:]]) }
     }
 
-    /// Counts a gateway call on this node, and adds it to the call log if `isLogged` is true.
-    package func recordCall(_ call: CallRecord, isLogged: Bool = true) {
+    /// Counts a gateway call on this node, and adds it to the call log if `isListed` is true.
+    package func recordCall(_ call: CallRecord, isListed: Bool = true) {
         var call = call
         call.node = node
         let key = UsageKey(client: call.client, app: call.app, path: call.path)
         let counts = UsageCounts(calls: 1, failed: call.hasFailed ? 1 : 0)
         buffer.withLock { buffer in
             Self.add(counts, to: key, in: &buffer.usage[BeijingDay.Hour(of: call.at), default: [:]])
-            guard isLogged else { return }
+            guard isListed else { return }
             if call.hasFailed {
                 Self.append(call, to: &buffer.failed)
             } else {
@@ -77,24 +100,27 @@ package final class TrafficRecorder: Sendable {
         callLogger?.notice("call", metadata: call.metadata)
     }
 
-    /// Records the address from which a key was used.
-    /// - Parameter address: Resolves the caller's address from `peer` and `forwardedFor`. It is rarely called.
-    package func recordUse(ofKey digest: [UInt8], peer: IPAddress, forwardedFor: String?, address: () -> IPAddress) {
-        let isNew = recentKeyUses.withLock { $0.insert(key: digest, peer: peer, forwardedFor: forwardedFor) }
+    func recordUse(ofKey digest: [UInt8], from address: IPAddress) {
+        let origin = KeyOrigin(digest: digest, address: address)
+        let isNew = recentKeyUses.withLock { recent in
+            guard recent[origin] == nil else { return false }
+            if recent.count < Self.maxKeyOrigins {
+                recent[origin] = .now
+            }
+            return true
+        }
         guard isNew else { return }
-        let keyUse = KeyUse(address: address(), at: .now)
+
+        let keyUse = KeyUse(address: address, at: .now)
         buffer.withLock { buffer in
             buffer.keyUses[digest] = KeyUse.latest(of: [keyUse] + buffer.keyUses[digest, default: []])
         }
     }
 
     func take() -> Buffer {
-        recentKeyUses.withLock { $0.resetIfDue(at: .now) }
-        return buffer.withLock { buffer in
-            let taken = buffer
-            buffer = Buffer()
-            return taken
-        }
+        let cutoff = ContinuousClock.now - Self.keyUseInterval
+        recentKeyUses.withLock { recent in recent = recent.filter { $0.value > cutoff } }
+        return buffer.withLock { exchange(&$0, with: Buffer()) }
     }
 
     private static func add(_ counts: UsageCounts, to key: UsageKey, in usage: inout [UsageKey: UsageCounts]) {

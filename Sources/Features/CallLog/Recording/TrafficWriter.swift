@@ -34,11 +34,10 @@ struct TrafficWriter {
         ledger = UsageLedger(day: BeijingDay(of: .now), store: store, keyring: keyring)
     }
 
-    /// Writes everything that has been recorded, and returns the call summaries even if writing failed.
+    /// Writes everything that has been recorded, and returns the calls (failures first) even if writing failed.
     @discardableResult
     mutating func flush() async -> [CallRecord] {
         let buffer = recorder.take()
-        let summaries = CallRecord.summaries(of: [buffer.succeeded, buffer.failed].joined())
         hasTried = false
         failure = nil
 
@@ -47,7 +46,6 @@ struct TrafficWriter {
         for (hour, counts) in buffer.usage.sorted(by: { $0.key.day.number < $1.key.day.number }) {
             losses.usage += await write(counts, of: hour)
         }
-        _ = await append(summaries, to: .summaries)
         losses.calls += await append(buffer.failed, to: .failed)
         losses.calls += await append(buffer.succeeded, to: .succeeded)
         await write(buffer.keyUses)
@@ -57,7 +55,7 @@ struct TrafficWriter {
             total.usage += losses.usage
         }
         updateLastError()
-        return summaries
+        return buffer.failed + buffer.succeeded
     }
 
     /// Returns the number of requests that were dropped.

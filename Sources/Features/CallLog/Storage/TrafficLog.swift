@@ -4,10 +4,6 @@
 package enum TrafficLog: String, Sendable, CaseIterable {
     case succeeded
     case failed
-    /// Per-second summaries that group similar calls.
-    ///
-    /// Every node reads this log to compute alarms.
-    case summaries
 
     /// Entries that a node has encrypted together.
     package struct Batch: Equatable, Sendable {

@@ -20,7 +20,7 @@ local MAX_VALUE_BYTES = 2048
 
 -- The maximum budget shares for usage counts and key usage records. The logs share whatever is left.
 local USAGE_SHARE, KEY_USES_SHARE = 3 / 8, 1 / 4
-local LOG_SHARES = { succeeded = 7 / 16, failed = 7 / 16, summaries = 1 / 8 }
+local LOG_SHARES = { succeeded = 1 / 2, failed = 1 / 2 }
 
 -- Redis's overhead per batch or row, and the maximum size of one key's usage records.
 local ENTRY_OVERHEAD = 128

@@ -1,7 +1,7 @@
-import KeeperCore
-
 /// One day's request counts, grouped by `UsageKey` and by hour.
 package struct DayUsage: Sendable {
+    private static let maxHeaviestClients = 3
+
     package var rows: [UsageKey: UsageCounts] = [:]
     /// The counts for each hour (0 to 23) in Beijing time.
     ///
@@ -20,19 +20,19 @@ package struct DayUsage: Sendable {
     /// Returns the heaviest users of each quota.
     ///
     /// Quotas with no calls are omitted.
-    func heaviestClients(of quotas: Set<TrafficWatch.Quota>) -> [TrafficWatch.Quota: [FailedCalls.Share]] {
-        var shares: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
+    func heaviestClients(of quotas: Set<QuotaWatch.Quota>) -> [QuotaWatch.Quota: [QuotaWatch.Share]] {
+        var shares: [QuotaWatch.Quota: [QuotaWatch.Share]] = [:]
         for (key, counts) in rows {
-            let quota = TrafficWatch.Quota(app: AppID(key.app), path: key.path)
+            let quota = QuotaWatch.Quota(app: key.app, path: key.path)
             guard quotas.contains(quota) else { continue }
-            let share = FailedCalls.Share(client: key.client, calls: counts.calls, failed: counts.failed)
+            let share = QuotaWatch.Share(client: key.client, calls: counts.calls, failed: counts.failed)
             shares[quota, default: []].append(share)
         }
-        return shares.mapValues { Array($0.sorted(by: Self.hasUsedMore).prefix(FailedCalls.maxClients)) }
+        return shares.mapValues { Array($0.sorted(by: Self.hasUsedMore).prefix(Self.maxHeaviestClients)) }
     }
 
     /// Compares successful calls first, because a client that is now being rejected may be retrying endlessly.
-    private static func hasUsedMore(_ left: FailedCalls.Share, than right: FailedCalls.Share) -> Bool {
+    private static func hasUsedMore(_ left: QuotaWatch.Share, than right: QuotaWatch.Share) -> Bool {
         let lead = (left.calls - left.failed) - (right.calls - right.failed)
         if lead != 0 { return lead > 0 }
         return left.calls == right.calls ? left.client < right.client : left.calls > right.calls

@@ -9,7 +9,6 @@ import KeeperCore
 package import KeeperNode
 import Localization
 import Logging
-import Synchronization
 import Threads
 
 /// Handles WeChat's requests to `/callback/APPID`, the one path that must be reachable without a key.
@@ -41,18 +40,9 @@ package final class CallbackReceiver: Sendable {
     /// HAProxy can only retry a request that fits into its 16 KB buffer, with the headers.
     private static let maxRetriedBodyBytes = 12 << 10
 
-    /// The metric's label values.
-    ///
-    /// `CallbackRejection` supplies the rest.
-    private enum MetricLabel: String, CaseIterable {
-        case checked, accepted, duplicate, busy
-        case unanswered = "no-reply"
-    }
-
     private let broker: EventBroker
     private let log: RequestLog
     private let node: any NodeAPI
-    private let knownSenders = KnownSenders()
     /// Limits concurrent reads of large bodies.
     ///
     /// Normal-sized pushes skip this limit, so an attacker who takes every slot cannot block them.
@@ -64,7 +54,6 @@ package final class CallbackReceiver: Sendable {
     private let waitingSlots: Slots
     /// Separate from `waitingSlots`, so that forged pushes cannot displace genuine ones.
     private let unverifiedWaitingSlots: Slots
-    private let currentCounts: Mutex<[String: Int]>
 
     package init(broker: EventBroker, node: any NodeAPI, budget: ResourceBudget, log: RequestLog) {
         self.broker = broker
@@ -77,13 +66,7 @@ package final class CallbackReceiver: Sendable {
         pinSlots = Slots(budget.pinnedPushes)
         waitingSlots = Slots(budget.waitingPushes)
         unverifiedWaitingSlots = Slots(budget.waitingPushes)
-        // Initialize the counts to zero so that Prometheus's `increase` sees the first occurrence of each outcome.
-        let labels = MetricLabel.allCases.map(\.rawValue) + CallbackRejection.allCases.map(\.rawValue)
-        currentCounts = Mutex(Dictionary(uniqueKeysWithValues: labels.map { ($0, 0) }))
     }
-
-    /// The number of requests since the node started, by outcome.
-    package var counts: [String: Int] { currentCounts.withLock { $0 } }
 
     /// Handles the verification request that WeChat and WeCom send when an operator saves the URL in their console.
     package func handleVerification(
@@ -95,7 +78,6 @@ package final class CallbackReceiver: Sendable {
         let app = requester.directory.app(id: appid)
         do throws(CallbackRejection) {
             let response = try Self.verifier(for: app).response(toCheck: query)
-            count(MetricLabel.checked)
             logThrottled(.callbackURLChecked, about: app, from: requester)
             return Self.text(response)
         } catch {
@@ -118,15 +100,11 @@ package final class CallbackReceiver: Sendable {
         let app = requester.directory.app(id: appid)
         guard let app, let verifier = CallbackVerifier(for: app) else {
             try await requireCompleteDirectory(for: requester)
-            // WeChat keeps sending pushes for an app that was removed, but anyone can make up an appid.
+            // WeChat keeps sending pushes for an app that was removed.
             let isSigned = query["signature"] != nil || query["msg_signature"] != nil
-            let isPlausible = app != nil || requester.address.isPrivate || knownSenders.contains(requester)
-            if isSigned, isPlausible {
-                let name = requester.directory.displayName(ofRequestedApp: appid)
-                recordPush(for: name, isVerified: false, failure: CallbackRejection.unknownApp.message)
-            }
-            return reject(request, because: .unknownApp, app: app, from: requester)
+            return rejectPush(request, because: isSigned ? .unknownApp : .malformed, app: app, from: requester)
         }
+        attribute(requester, to: app, isVerified: false)
         let now = Date.now.unixSeconds
         let signature: String
         do {
@@ -155,8 +133,7 @@ package final class CallbackReceiver: Sendable {
         } catch {
             return rejectPush(request, because: error, app: app, from: requester)
         }
-        // From here on, `busyError` counts the push as verified.
-        requester.attribution.record(app: app)
+        attribute(requester, to: app, isVerified: true)
 
         let copySlot = try await takeSlot(of: copySlots, as: signature, waitingIn: waitingSlots, requester)
         let pushSlot = try await takeSlot(of: pushSlots, as: app.id.rawValue, waitingIn: waitingSlots, requester)
@@ -178,21 +155,15 @@ package final class CallbackReceiver: Sendable {
     ) async throws(APIError) -> Response {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
-            count(MetricLabel.accepted)
-            knownSenders.insert(requester, of: request)
-            recordPush(for: push.app.id.rawValue, isVerified: true, failure: nil)
             return Self.response(with: reply, to: push)
         case .duplicate:
-            count(MetricLabel.duplicate)
             return Self.response(with: .nothing, to: push)
         case .reusedSignature:
             return rejectPush(request, because: .reusedSignature, app: push.app, from: requester)
         case .diskFailed where canBeRetriedElsewhere(request):
-            count(MetricLabel.unanswered)
             requester.connection.abort()
             throw APIError(.serviceUnavailable, .callbackGotNoReply)
         case .diskFailed, .unanswered:
-            count(MetricLabel.unanswered)
             try? await Task.sleep(until: start + Self.errorDelay)
             throw APIError(.serviceUnavailable, .callbackGotNoReply)
         }
@@ -223,7 +194,6 @@ package final class CallbackReceiver: Sendable {
             defer { extendLifetime(slot) }
             try? await Task.sleep(for: Self.errorDelay)
         }
-        count(MetricLabel.unanswered)
         throw APIError(.serviceUnavailable, .callbackGotNoReply)
     }
 
@@ -273,9 +243,7 @@ package final class CallbackReceiver: Sendable {
     }
 
     private func busyError(for requester: Requester) -> APIError {
-        count(MetricLabel.busy)
-        let verifiedApp = requester.attribution.details.app
-        recordPush(for: verifiedApp?.rawValue, isVerified: verifiedApp != nil, failure: .callbacksBusy)
+        requester.attribution.update { $0.error = .callbacksBusy }
         logThrottled(.callbacksBusy, about: nil, from: requester)
         return APIError(.serviceUnavailable, .callbackGotNoReply)
     }
@@ -284,19 +252,21 @@ package final class CallbackReceiver: Sendable {
         Response(bytes, type: "text/plain; charset=utf-8")
     }
 
-    // MARK: Logging and metrics
+    // MARK: Logging and recording
 
     private func rejectPush(
         _ request: Request,
         because rejection: CallbackRejection,
-        app: App,
+        app: App?,
         from requester: Requester
     ) -> Response {
-        // Scanners routinely send malformed requests.
-        if rejection != .malformed {
-            // The verifier checks the signature before it rejects a push for any other reason.
-            let isVerified = rejection != .wrongSignature || knownSenders.contains(requester)
-            recordPush(for: app.id.rawValue, isVerified: isVerified, failure: rejection.message)
+        attribute(requester, to: app, isVerified: rejection.provesSender)
+        requester.attribution.update { record in
+            record.error = rejection.message
+            // Scanners routinely send malformed requests.
+            if rejection == .malformed {
+                record.series = nil
+            }
         }
         return reject(request, because: rejection, app: app, from: requester)
     }
@@ -307,18 +277,16 @@ package final class CallbackReceiver: Sendable {
         app: App?,
         from requester: Requester
     ) -> Response {
-        count(rejection)
         logThrottled(rejection.message, about: app, from: requester)
         return Response(APIError(.forbidden, .callbackRejected), to: request)
     }
 
-    private func recordPush(for app: String?, isVerified: Bool, failure: Message?) {
-        node.outcomes.record(RequestOutcome(of: .push, by: .weChat(isVerified: isVerified), app: app, failure: failure))
-    }
-
-    private func count(_ outcome: some RawRepresentable<String>) {
-        let label = outcome.rawValue
-        currentCounts.withLock { $0[label, default: 0] += 1 }
+    private func attribute(_ requester: Requester, to app: App?, isVerified: Bool) {
+        let name = app?.id.rawValue ?? OutcomeSeries.unknownApp
+        requester.attribution.update { record in
+            record.app = app?.id
+            record.series = OutcomeSeries(of: .push, by: .weChat(isVerified: isVerified), app: name)
+        }
     }
 
     /// Logs each kind of message at most once a minute per app.

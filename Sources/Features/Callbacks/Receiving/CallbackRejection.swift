@@ -1,6 +1,6 @@
 /// Why a request to a callback URL was rejected.
 ///
-/// Operators see the reason, but the caller never does. The raw values are metric labels.
+/// Operators see the reason, but the caller never does.
 package enum CallbackRejection: String, Error, CaseIterable, Sendable {
     /// There is no such app, or it has no `callback`.
     case unknownApp = "unknown-app"
@@ -20,4 +20,12 @@ package enum CallbackRejection: String, Error, CaseIterable, Sendable {
     case wrongTime = "wrong-time"
     /// The signature was already used with a different body (plain mode only).
     case reusedSignature = "reused-signature"
+
+    /// Whether only WeChat can cause this, rather than anyone who makes up a push or replays an old one.
+    var provesSender: Bool {
+        switch self {
+        case .notEncrypted, .noKey, .wrongKey, .wrongReceiver, .noReceiver: true
+        case .unknownApp, .malformed, .wrongSignature, .wrongTime, .reusedSignature: false
+        }
+    }
 }

@@ -57,8 +57,9 @@ struct CallbackVerifier {
             return signature
         }
         guard let signature = query["msg_signature"] else {
-            // The push is rejected either way. This check only determines the reason in the log.
+            // The push is rejected either way. These checks only determine how it is reported.
             try checkSignature(named: "signature", in: query, covering: [])
+            try Self.checkTimestamp(in: query, maxAge: Self.maxPlainAge, at: unixSeconds)
             throw .notEncrypted
         }
         guard query["timestamp"] != nil, query["nonce"] != nil else { throw .malformed }

@@ -6,7 +6,6 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperNode
 import Storage
-import TokenAPI
 
 /// Serves the cluster's status and history.
 struct StatusController: Sendable {
@@ -15,7 +14,7 @@ struct StatusController: Sendable {
     private static let maxAppIDLength = 200
 
     let node: any NodeAPI
-    let tokens: Tokens
+    let recorder: RequestRecorder
     let renderQueue: RenderQueue
 
     /// `GET /status`.
@@ -28,7 +27,7 @@ struct StatusController: Sendable {
             let builder = StatusBuilder(node: node, language: request.language)
             let document = builder.document(
                 listing: selection,
-                readCount: tokens.readCount,
+                readCount: recorder.readCount,
                 measurements: node.measurements,
                 for: client
             )

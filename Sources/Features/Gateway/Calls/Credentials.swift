@@ -21,7 +21,7 @@ extension WeChatPath {
     /// The path must be plain (see `isPlain`).
     func containsCredential(knownTo directory: Directory) -> Bool {
         let segments = Array(text.utf8).split(separator: UInt8(ascii: "/"))
-        return segments.contains { $0.count >= Self.minKeyBytes && directory.isCredential(String(utf8: $0)) }
+        return segments.contains { $0.count >= Client.minKeyBytes && directory.isCredential(String(utf8: $0)) }
     }
 }
 

@@ -7,8 +7,6 @@ struct QueryField {
     /// The parameters that the gateway itself consumes, in their only valid spelling.
     static let reservedNames = ["access_token", "from_appid"]
     private static let foldedReservedNames = reservedNames.map(fold)
-    /// The shortest key that the configuration accepts (see `Value.minSecretLength`).
-    private static let minKeyBytes = 16
     private static let maxPhrases = 8
 
     let name: String
@@ -57,6 +55,8 @@ struct QueryField {
 
     /// Whether the name or the value contains a client key or a pass.
     fileprivate func containsCredential(knownTo directory: Directory) -> Bool {
+        // A key that is configured by its hash may be shorter than the others.
+        if value.utf8.count < Client.minKeyBytes, directory.knows(key: value) { return true }
         let candidates = Self.possibleCredentials(in: name) + Self.possibleCredentials(in: value)
         return candidates.contains(where: directory.isCredential)
     }
@@ -69,13 +69,21 @@ struct QueryField {
     ///
     /// We only have the hashes of keys, so we cannot search for one and have to guess where it starts and ends.
     private static func possibleCredentials(in text: String) -> [String] {
+        guard text.utf8.count >= Client.minKeyBytes else { return [] }
+        // Most long values, such as openids, are a single word.
+        if text.utf8.allSatisfy(isInWord) { return [text] }
+
         // A URL nested in the value is percent-encoded twice.
         let bytes = Array(text.percentDecoded.utf8)
         // Finds KEY in `https://host/?k=KEY`.
-        let words = bytes.split { !$0.isAlphanumeric && !"_-".utf8.contains($0) }.filter { $0.count >= minKeyBytes }
+        let words = bytes.split { !isInWord($0) }
         // A user-chosen key may contain punctuation, as in `Bearer a+key/`.
         let phrases = bytes.split(maxSplits: maxPhrases) { " \"'&;".utf8.contains($0) }
-        return [text.trimmed] + (words + phrases).map { String(utf8: $0) }
+        return [text.trimmed] + (words + phrases).filter { $0.count >= Client.minKeyBytes }.map { String(utf8: $0) }
+    }
+
+    private static func isInWord(_ byte: UInt8) -> Bool {
+        byte.isAlphanumeric || byte == UInt8(ascii: "_") || byte == UInt8(ascii: "-")
     }
 }
 

@@ -4,10 +4,8 @@ import KeeperConfiguration
 extension WeChatPath {
     private static let maxRecordedBytes = 100
     private static let maxWordBytes = 48
-    /// The shortest key that the configuration accepts (see `Value.minSecretLength`).
-    static let minKeyBytes = 16
 
-    /// Returns the path for the call log, usage and metrics, with `*` in place of each segment that is not a word.
+    /// Returns the path for the call log and the usage, with `*` in place of each segment that is not a word.
     ///
     /// WeChat's paths consist of words. Any other segment is a caller's error, and may be a key, a pass, an openid or a
     /// query that lacks its `?`.
@@ -31,7 +29,7 @@ extension WeChatPath {
         for byte in segment {
             switch byte {
             case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "_"): continue
-            case UInt8(ascii: "-") where segment.count < minKeyBytes: continue
+            case UInt8(ascii: "-") where segment.count < Client.minKeyBytes: continue
             case _ where byte.isAlphanumeric: digitsAndCapitals += 1
             default: return false
             }
@@ -41,6 +39,6 @@ extension WeChatPath {
 
     /// Catches user-chosen keys, which may look like words.
     private static func isKey(_ segment: ArraySlice<UInt8>, knownTo directory: Directory) -> Bool {
-        segment.count >= minKeyBytes && directory.knows(key: String(utf8: segment))
+        segment.count >= Client.minKeyBytes && directory.knows(key: String(utf8: segment))
     }
 }

@@ -142,6 +142,11 @@ struct WeChatPath {
     /// Whether the path is in one of the main sections of WeChat's API, which has many smaller ones too.
     var isWellKnown: Bool { Self.wellKnownPrefixes.contains(where: hasPrefix) }
 
+    var isLogin: Bool {
+        guard case .appSecret = handling else { return false }
+        return true
+    }
+
     func hasPrefix(_ prefix: String) -> Bool { text.utf8.starts(with: prefix.utf8) }
 
     private static func isPlain(_ byte: UInt8) -> Bool {

@@ -123,11 +123,12 @@ extension Message {
             code: "gateway.path",
             severity: .info,
             summary: Localized(
-                en: "client \(client) is not allowed to call \(path)",
-                zh: "客户端 \(client) 无权调用 \(path)"
+                en: "client \(client) is not allowed to call this path",
+                zh: "客户端 \(client) 无权调用这个路径"
             ),
             advice: Localized(en: "add the path to the client's calls list", zh: "请把这个路径加入它的 calls")
-                + .howToChange(client: client, option: "--calls")
+                + .howToChange(client: client, option: "--calls"),
+            quote: path
         )
     }
 
@@ -136,13 +137,14 @@ extension Message {
             code: "gateway.path-not-listed",
             severity: .info,
             summary: Localized(
-                en: "\(path) returns a credential and is not explicitly in the calls list of client \(client)",
-                zh: "\(path) 会返回凭证，而客户端 \(client) 的 calls 里没有单独列出它"
+                en: "this path returns a credential and is not explicitly in the calls list of client \(client)",
+                zh: "这个路径会返回凭证，而客户端 \(client) 的 calls 里没有单独列出它"
             ),
             advice: Localized(
                 en: "add the full path to that list, because a prefix is not enough",
                 zh: "请把完整路径加入 calls，只写前缀不够"
-            ) + .howToChange(client: client, option: "--calls")
+            ) + .howToChange(client: client, option: "--calls"),
+            quote: path
         )
     }
 

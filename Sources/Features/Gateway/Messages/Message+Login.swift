@@ -77,6 +77,17 @@ extension Message {
         )
     }
 
+    static func keylessCallTooLarge(maxCount: Int, maxBytes: Int) -> Message {
+        Message(
+            code: "gateway.keyless-too-large",
+            severity: .info,
+            summary: Localized(
+                en: "a call without a key may have at most \(maxCount) parameters, of \(maxBytes) bytes in total",
+                zh: "不带密钥的调用最多 \(maxCount) 个参数，总长不超过 \(maxBytes) 字节"
+            )
+        )
+    }
+
     package static func keylessRateLimited(address: IPAddress, callsPerSecond: Int) -> Message {
         Message(
             code: "keyless.rate-limited",

@@ -10,7 +10,7 @@ import Synchronization
 import TokenAPI
 import WeChatAPI
 
-/// Sends calls to WeChat, each at most once, and records the outcome.
+/// Sends calls to WeChat, each at most once.
 final class Upstream: Sendable {
     /// The start of WeChat's response, and a stream for the rest.
     struct PartialResponse {
@@ -28,7 +28,6 @@ final class Upstream: Sendable {
     /// How long a call may run past `timeout`, provided that data keeps flowing.
     private static let maxTransferTime = Duration.seconds(600)
 
-    let counter = CallCounter()
     private let route: WeChatRoute
     private let timeout: Duration
     private let curl: CurlClient
@@ -77,11 +76,8 @@ final class Upstream: Sendable {
         token: Token?
     ) -> PartialResponse {
         let reply = response.body.count <= Self.peekBytes ? WeChatReply(relayed: response) : nil
-        let isSuccess = response.status < 300 || response.status == HTTPResponse.Status.notModified.code
-        counter.count(call, as: isSuccess ? .errcode(reply?.errcode ?? 0) : .httpError(response.status))
         call.requester.attribution.update { details in
-            details.errcode = reply?.errcode ?? 0
-            details.rid = reply?.requestID
+            details.call = RequestRecord.Call(errcode: reply?.errcode ?? 0, rid: reply?.requestID)
             // A proxy's block page may come with HTTP 200. A download, however, can be any file.
             if response.status == 200, !call.path.isDownload, response.isWebPage {
                 details.error = .callGotWebPage
@@ -126,7 +122,6 @@ final class Upstream: Sendable {
     }
 
     private func failure(of call: Call, after error: CurlError) -> APIError {
-        counter.count(call, as: error.wasSent ? .noResponse : .notSent)
         let message: Message =
             if error.wasSent {
                 .callGotNoResponse(detail: "\(error)")

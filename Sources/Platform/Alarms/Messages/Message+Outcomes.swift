@@ -8,21 +8,22 @@ extension Message {
     /// Says whose requests are failing, and quotes the cause and the advice of the first in the group.
     static func requestsFailing(_ group: [FailingSeries]) -> Message {
         let first = group[0]
-        let isOneKind = group.allSatisfy { $0.series.kind == first.series.kind }
-        let requests = isOneKind ? first.series.kind.noun : RequestOutcome.Kind.other.noun
-        let programs = list(group.map(\.label))
+        let cause = first.cause.summary
+        let kinds = group.map(\.series.kind.noun).withoutDuplicates
+        let programs = list(group.map(\.label).withoutDuplicates)
         let failed = group.map(\.streak.failed).reduce(0, +)
         let total = group.map(\.streak.served).reduce(failed, +)
 
         return Message(
             code: "requests-failing",
-            severity: first.series.isConclusive ? .critical : .warning,
+            severity: first.series.canPage ? .critical : .warning,
             summary: Localized(
-                en: "\(requests) are failing for \(programs), \(failed) of the last \(total): \(first.cause)",
-                zh: "\(requests)持续失败，涉及\(programs)，最近 \(total) 次中失败 \(failed) 次：\(first.cause)"
+                en: "\(list: kinds) are failing for \(programs), \(failed) of the last \(total): \(cause)",
+                zh: "\(list: kinds)持续失败，涉及\(programs)，最近 \(total) 次中失败 \(failed) 次：\(cause)"
             ),
             advice: Localized(en: "correct the program's request, or stop the program", zh: "请修正该程序的请求，或停掉该程序"),
             consequence: first.series.program.hint,
+            quote: first.cause.quote,
             cause: first.cause
         )
     }
@@ -33,7 +34,7 @@ extension Message {
         guard labels.count > maxNamedPrograms else { return named }
         return Localized(
             en: "\(named) and \(labels.count - maxNamedPrograms) more",
-            zh: "\(named) 等 \(labels.count) 个程序"
+            zh: "\(named) 等 \(labels.count) 项"
         )
     }
 }
@@ -41,26 +42,22 @@ extension Message {
 extension FailingSeries {
     /// The program, and which of its requests fail.
     fileprivate var label: Localized {
-        let scope = series.resource ?? series.app
+        let app = series.app == OutcomeSeries.unknownApp ? nil : series.app
         let name = series.program.name
         return Localized(
-            en: "\(name)\(optional: scope, prefix: " (", suffix: ")")\(optional: node, prefix: " on node ")",
-            zh: "\(optional: node, prefix: "节点 ", suffix: " 上的")\(name)\(optional: scope, prefix: "（", suffix: "）")"
+            en: "\(name)\(optional: app, prefix: " (", suffix: ")")\(optional: node, prefix: " on node ")",
+            zh: "\(optional: node, prefix: "节点 ", suffix: " 上的")\(name)\(optional: app, prefix: "（", suffix: "）")"
         )
     }
 }
 
-extension RequestOutcome.Program {
+extension OutcomeSeries.Program {
     fileprivate var name: Localized {
         switch self {
         case .client(let id):
             Localized(en: "client \(id)", zh: "客户端 \(id)")
-        case .lockedOut(let id, let address):
-            Localized(en: "client \(id) at \(address)", zh: "来自 \(address) 的客户端 \(id)")
-        case .unknown(let address, _), .keyless(let address):
+        case .keyless(let address), .rejectedKey(let address, _), .unauthenticated(let address):
             Localized(en: "a program at \(address)", zh: "来自 \(address) 的程序")
-        case .scanner:
-            Localized(en: "an unknown caller", zh: "未知调用方")
         case .subscriber(let id):
             Localized(en: "subscriber \(id)", zh: "订阅方 \(id)")
         case .weChat:
@@ -69,15 +66,18 @@ extension RequestOutcome.Program {
     }
 
     fileprivate var hint: Localized? {
-        guard case .unknown = self else { return nil }
-        return Localized(
-            en: "if the address is your load balancer's, add it to node.trusted-proxies to see the program's own",
-            zh: "如果显示的是负载均衡的地址，把它加入 node.trusted-proxies 即可看到程序的真实地址"
-        )
+        switch self {
+        case .client, .subscriber, .weChat: nil
+        case .keyless, .rejectedKey, .unauthenticated:
+            Localized(
+                en: "if the address is your load balancer's, add it to node.trusted-proxies to see the program's own",
+                zh: "如果显示的是负载均衡的地址，把它加入 node.trusted-proxies 即可看到程序的真实地址"
+            )
+        }
     }
 }
 
-extension RequestOutcome.Kind {
+extension OutcomeSeries.Kind {
     fileprivate var noun: Localized {
         switch self {
         case .token: Localized(en: "token reads", zh: "token 读取")

@@ -3,22 +3,24 @@ package import KeeperCore
 
 /// Finds the programs whose requests are failing.
 ///
-/// It remembers its last result, so that an alarm does not flap while about half of the requests fail.
+/// It remembers its last result, because it takes fewer failures to keep an alarm than to raise it.
 package struct FailureDetector {
-    private var failing: [OutcomeSeries: FailingSeries] = [:]
+    private var results: [OutcomeSeries: FailingSeries] = [:]
 
     package init() {}
 
-    /// Returns the current alarms, given every node's `OutcomeLedger.table`.
+    /// The series that the last check found to be failing.
+    package var failing: Set<OutcomeSeries> { Set(results.keys) }
+
+    /// Returns the current alarms, given every node's report.
     ///
     /// Call it every few seconds.
-    package mutating func check(_ tables: [NodeName: OutcomeTable], directory: Directory) -> [Alarm] {
-        let previous = failing
-        failing = [:]
-        for series in Set(tables.values.flatMap(\.rows.keys)) {
-            let rows = tables.compactMapValues { $0.rows[series] }
-            failing[series] = FailingSeries.find(series, in: rows, previous: previous[series])
+    package mutating func check(_ reports: [NodeName: OutcomeReport], directory: Directory) -> [Alarm] {
+        let previous = exchange(&results, with: [:])
+        for series in Set(reports.values.flatMap(\.rows.keys)) {
+            let rows = reports.compactMapValues { $0.rows[series] }
+            results[series] = FailingSeries.find(series, in: rows, previous: previous[series])
         }
-        return Alarm.requestsFailing(Array(failing.values), directory: directory)
+        return Alarm.requestsFailing(Array(results.values), directory: directory)
     }
 }

@@ -1,39 +1,84 @@
-/// Identifies the requests that are judged together.
-struct OutcomeSeries: Hashable, Codable, Sendable {
-    /// Each pool has its own capacity, so that unauthenticated callers cannot displace known programs.
-    enum Pool {
-        case knownPrograms, credentials, resources, addresses
+/// Identifies the requests that are judged together: one program's requests of one kind for one app.
+package struct OutcomeSeries: Hashable, Codable, Sendable {
+    /// The sender of a request, as far as it is known.
+    package enum Program: Hashable, Codable, Sendable {
+        case client(id: String)
+        case subscriber(id: String)
+        /// The sender of a push. It is verified if the push has a valid signature and is not a replay.
+        case weChat(isVerified: Bool)
+        /// It makes requests that need no key: certain gateway calls, or ticket reads with the app's token.
+        case keyless(address: String)
+        /// It is on a private network, and its key is wrong, has expired or is not allowed from this address.
+        ///
+        /// A misconfigured program repeats its key, whereas a scanner's guesses each get a different `hash`.
+        case rejectedKey(address: String, hash: String)
+        case unauthenticated(address: String)
     }
 
-    let program: RequestOutcome.Program
-    let kind: RequestOutcome.Kind
-    var app: String?
-    var resource: String?
-    /// The failure's code, for callers that are known only by their address.
-    var reason: String?
-    /// Whether errors about one user count as failures.
+    /// The kinds of request, which are judged separately so that token reads cannot hide failing logins.
     ///
-    /// If every user gets one, the program is probably at fault.
-    var countsUserErrors = false
+    /// The raw values are metric labels.
+    package enum Kind: String, Codable, Sendable {
+        case token, ticket, report, call, login, pull, push, reply, scrape
+        /// The request has an unknown path, or is not even HTTP.
+        case other
+    }
 
-    /// The fewest failures that can be reported.
+    /// Stands for every app that is not configured, so that callers cannot create series by making up names.
+    package static let unknownApp = "*"
+
+    let program: Program
+    let kind: Kind
+    let app: String?
+
+    /// Creates a series.
     ///
-    /// A few user errors in a row are a coincidence.
-    var minFailures: Int { countsUserErrors ? 10 : 1 }
+    /// - Parameter app: The id of a configured app, `unknownApp`, or nil if the request names none.
+    package init(of kind: Kind, by program: Program, app: String? = nil) {
+        self.program = program
+        self.kind = kind
+        self.app = app
+    }
 
-    var pool: Pool {
+    /// Whether failures can go to the webhook, which anyone on the internet must be unable to cause.
+    var canPage: Bool {
         switch program {
-        case .client where countsUserErrors: .resources
-        case .client: resource == nil ? .knownPrograms : .resources
-        case .subscriber, .weChat(isVerified: true): .knownPrograms
-        case .lockedOut, .unknown(_, credential: .some): .credentials
-        case .unknown, .scanner, .keyless, .weChat: .addresses
+        case .client, .subscriber, .rejectedKey: true
+        case .weChat(let isVerified): isVerified
+        case .keyless: kind == .ticket
+        case .unauthenticated: false
         }
     }
 
-    /// Whether failures show that one of the operator's programs is broken.
+    /// The series for this program's requests that fail before their app or signature has been checked.
     ///
-    /// The other series may be a scanner, bad input from users, or one path of a program that works otherwise. They are
-    /// reported only if all their requests fail, and only on the console.
-    var isConclusive: Bool { pool == .knownPrograms || pool == .credentials }
+    /// Served requests count there too. Otherwise it would have only failures, however rare they are.
+    var unchecked: OutcomeSeries? {
+        switch program {
+        case .client where app != nil: OutcomeSeries(of: kind, by: program)
+        case .weChat(isVerified: true): OutcomeSeries(of: kind, by: .weChat(isVerified: false), app: app)
+        default: nil
+        }
+    }
+
+    /// Series with equal values share their space in the `OutcomeTable`, so a flood displaces only its own sort.
+    var share: OutcomeSeries {
+        switch program {
+        case .client, .subscriber, .weChat: OutcomeSeries(of: kind, by: program)
+        case .keyless: OutcomeSeries(of: kind, by: .keyless(address: ""))
+        case .rejectedKey: OutcomeSeries(of: kind, by: .rejectedKey(address: "", hash: ""))
+        case .unauthenticated: OutcomeSeries(of: kind, by: .unauthenticated(address: ""))
+        }
+    }
+
+    /// Names the series in an alarm's subject.
+    var name: String {
+        let sender =
+            switch program {
+            case .client(let id), .subscriber(let id): id
+            case .weChat(let isVerified): isVerified ? "verified" : "unverified"
+            case .keyless(let address), .rejectedKey(let address, _), .unauthenticated(let address): address
+            }
+        return [sender, kind.rawValue, app].compactMap(\.self).joined(separator: " ")
+    }
 }

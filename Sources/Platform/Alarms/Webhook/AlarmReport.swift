@@ -27,6 +27,7 @@ struct AlarmReport {
 
     /// Groups alarms into reports, preserving their order.
     static func reports(of alarms: [Alarm], in state: State) -> [AlarmReport] {
-        alarms.grouped { Key(kind: $0.kind, message: $0.message) }.map { AlarmReport(state: state, alarms: $0) }
+        let groups = alarms.map(\.withoutQuote).grouped { Key(kind: $0.kind, message: $0.message) }
+        return groups.map { AlarmReport(state: state, alarms: $0) }
     }
 }

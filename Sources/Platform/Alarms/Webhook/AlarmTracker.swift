@@ -91,12 +91,12 @@ struct AlarmTracker {
         pacer.recordFailure(at: now)
     }
 
-    /// Returns the earlier alarms that continue under another subject, because some of their `programs` still fail.
+    /// Returns the earlier alarms that continue under another subject, because some of their `series` still fail.
     private func regrouped(into current: [Alarm]) -> [Alarm] {
         let subjects = Set(current.map(\.subject))
-        let programs = Set(current.flatMap(\.programs))
+        let series = Set(current.flatMap(\.series))
         let absent = entries.filter { !subjects.contains($0.key) }.map(\.value.alarm)
-        return absent.filter { !$0.programs.isDisjoint(with: programs) }
+        return absent.filter { !$0.series.isDisjoint(with: series) }
     }
 
     private mutating func updateEntries(_ alarms: [Alarm], reportedElsewhere: [Alarm], at now: Instant) {

@@ -1,5 +1,6 @@
 package import Basics
 package import KeeperConfiguration
+import Synchronization
 
 /// The sender of a request, and a snapshot of the directory from when the request arrived.
 package struct Requester: Sendable {
@@ -78,7 +79,7 @@ package struct Requester: Sendable {
     /// Looks up the client that owns a key, or returns nil if the key is unknown or has expired.
     package func holder(ofKey key: String) -> Directory.KeyHolder? {
         guard let holder = directory.holderIncludingExpired(ofKey: key), !rejectIfExpired(holder.key) else {
-            attribution.update { $0.rejectedKey = Secret(key) }
+            attribution.claims.withLock { $0.rejectedKey = Secret(key) }
             return nil
         }
         return holder

@@ -28,10 +28,11 @@ struct CheckedHead {
     /// False if the decoder or Hummingbird will stop after this request (they interpret `Connection` differently).
     private(set) var isKeepAlive: Bool
 
-    // The `ReadResponder` needs the next four values. Storing them saves a second pass over the headers.
+    // The `ReadResponder` needs the next five values. Storing them saves a second pass over the headers.
     private(set) var authorization: String?
     /// All `X-Forwarded-For` headers, joined into one list.
     private(set) var forwardedFor: String?
+    private(set) var forwarded: String?
     private(set) var hasContentEncoding = false
     private(set) var hasBrowserHeader = false
 
@@ -80,6 +81,8 @@ struct CheckedHead {
                 try checkExpectHeader(value)
             } else if name.equalsIgnoringCase("x-forwarded-for") {
                 forwardedFor = forwardedFor.map { "\($0),\(value)" } ?? value
+            } else if name.equalsIgnoringCase("forwarded") {
+                forwarded = value
             } else if name.equalsIgnoringCase("cookie") {
                 needsCleaning = true
             } else if name.equalsIgnoringCase("content-encoding") {

@@ -34,7 +34,7 @@ package final class Connection: Sendable {
     private let currentUsage: Mutex<Usage>
     private let evictionState = Mutex(EvictionState.evictable)
     private let isInputClosed = Atomic(false)
-
+    private let hasStoppedWaiting = Atomic(false)
     package init(_ channel: any Channel) {
         self.channel = channel
         peerAddress = channel.remoteAddress?.ipAddress.flatMap { IPAddress($0) } ?? .unspecified
@@ -45,6 +45,9 @@ package final class Connection: Sendable {
 
     /// Whether the caller has closed its side, which usually means that it is no longer waiting for a response.
     package var hasHungUp: Bool { isInputClosed.load(ordering: .relaxed) || !channel.isActive }
+
+    /// Whether the caller waited for the current response, and then closed the connection.
+    var hasGivenUp: Bool { hasStoppedWaiting.load(ordering: .relaxed) }
 
     package var isKeptOpen: Bool {
         evictionState.withLock { evictionState in
@@ -98,8 +101,12 @@ package final class Connection: Sendable {
         channel.close(promise: nil)
     }
 
-    package func markInputClosed() {
-        isInputClosed.store(true, ordering: .relaxed)
+    /// Records that the caller has closed its side.
+    ///
+    /// Only the first call has an effect.
+    func markInputClosed(afterWaiting hasWaited: Bool) {
+        guard !isInputClosed.exchange(true, ordering: .relaxed) else { return }
+        hasStoppedWaiting.store(hasWaited, ordering: .relaxed)
     }
 
     func recordUse(by client: Client) {

@@ -63,7 +63,8 @@ struct ConnectionState {
     ///
     /// That request is probably already in flight, and nginx would not retry it on another node.
     private static let quiescingGrace = TimeAmount.seconds(1)
-
+    /// A caller that closes its side sooner after its request is half-closing, or never wanted the response.
+    private static let minTimeout = TimeAmount.milliseconds(250)
     private(set) var phase: Phase
     /// When the phase began or last made progress.
     private var since: NIODeadline
@@ -267,6 +268,11 @@ struct ConnectionState {
     mutating func quiesce() -> Bool {
         isQuiescing = true
         return phase == .idle || phase == .lingering
+    }
+
+    /// Whether the caller has waited long enough for a response that closing now would mean a timeout.
+    func hasWaited(at now: NIODeadline) -> Bool {
+        phase == .responding && now - since >= Self.minTimeout
     }
 
     /// Records that the caller has half-closed the connection, and returns whether to close immediately.

@@ -1,4 +1,3 @@
-import Alarms
 import Glibc
 import HTTPTypes
 import Localization
@@ -41,7 +40,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         /// Counts TLS and HTTP errors.
         ///
         /// Nil on `node.public`, where scanners cause them all day.
-        var outcomes: OutcomeLedger?
+        var recorder: RequestRecorder?
     }
 
     private struct Timer {
@@ -209,7 +208,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     private func reject(_ failure: APIError) {
         guard let context else { return }
         guard !state.hasResponded else { return close() }
-        settings.outcomes?.record(failure.message, on: connection)
+        settings.recorder?.add(RequestRecord(protocolError: failure.message, on: connection))
         state.rejectRequest()
         JSONResponse(failure, in: .english).write { part in
             write(context: context, data: wrapOutboundOut(part), promise: nil)
@@ -279,7 +278,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         case is ChannelShouldQuiesceEvent:
             if state.quiesce() { close() }
         case ChannelEvent.inputClosed:
-            connection.markInputClosed()
+            connection.markInputClosed(afterWaiting: state.hasWaited(at: loop.now))
             if state.inputClosed() { close() }
         case ChannelEvent.outputClosed:
             // Hide this from the router. Otherwise a late response would make it close a connection that must linger.
@@ -298,7 +297,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
             state.ignoreRemainingInput()
         case NIOSSLError.handshakeFailed(.sslError(let errors)) where !errors.contains(.eofDuringHandshake):
             // TCP health checks just close the connection, and so are not counted.
-            settings.outcomes?.record(.handshakeFailed, on: connection)
+            settings.recorder?.add(RequestRecord(protocolError: .handshakeFailed, on: connection))
             close()
         case NIOSSLError.uncleanShutdown:
             // Many programs close the socket without a TLS shutdown. An `inputClosed` event follows.
@@ -325,6 +324,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     /// complete one.
     private func close() {
         guard let context, state.phase != .closed else { return }
+        connection.markInputClosed(afterWaiting: state.hasWaited(at: loop.now))
         if state.wouldHideTruncation {
             // With a linger time of zero, the kernel sends RST instead of FIN.
             let socket = context.channel as? any SocketOptionProvider

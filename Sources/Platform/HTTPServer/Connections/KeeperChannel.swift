@@ -69,9 +69,9 @@ struct KeeperChannel: HTTPChannelHandler {
     /// Adds all handlers that come before the router.
     func addHandlers(for connection: Connection) throws {
         let pipeline = connection.channel.pipeline.syncOperations
-        let protocolCheck = ProtocolCheck(expectsTLS: tls != nil) { [log, outcomes = settings.outcomes] mismatch in
+        let protocolCheck = ProtocolCheck(expectsTLS: tls != nil) { [log, recorder = settings.recorder] mismatch in
             log.warn(mismatch)
-            outcomes?.record(mismatch, on: connection)
+            recorder?.add(RequestRecord(protocolError: mismatch, on: connection))
         }
         try pipeline.addHandler(protocolCheck)
         if let tls {

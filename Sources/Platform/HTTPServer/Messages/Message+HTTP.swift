@@ -52,20 +52,19 @@ extension Message {
         return Message(
             code: "unknown-parameter",
             severity: .info,
-            summary: Localized(
+            summary: Localized(en: "unknown parameter", zh: "未知参数"),
+            advice: Localized(
                 en: """
-                    unknown parameter "\(name)"\(optional: suggestion, prefix: " (did you mean \"", suffix: "\"?)")\
-                    \(optional: list, prefix: ", expected one of: ")
+                    rename or remove it\(optional: suggestion, prefix: " (did you mean \"", suffix: "\"?)")\
+                    \(optional: list, prefix: "; expected one of: "); if it is part of another value, URL-encode that \
+                    value
                     """,
                 zh: """
-                    未知参数“\(name)”\(optional: suggestion, prefix: "（是不是“", suffix: "”？）")\
-                    \(optional: list, prefix: "，可用参数：")
+                    请改正参数名\(optional: suggestion, prefix: "（是不是“", suffix: "”？）")或去掉该参数\
+                    \(optional: list, prefix: "，可用参数：")；如果它是某个参数值的一部分，请先对该值做 URL 编码
                     """
             ),
-            advice: Localized(
-                en: "rename or remove the parameter; if it is part of another value, URL-encode that value",
-                zh: "请改正参数名或去掉该参数；如果它是某个参数值的一部分，请先对该值做 URL 编码"
-            )
+            quote: name
         )
     }
 
@@ -93,8 +92,9 @@ extension Message {
         return Message(
             code: "bad-choice",
             severity: .info,
-            summary: Localized(en: "invalid value \"\(found)\" for \(name)", zh: "参数 \(name) 不能是“\(found)”"),
-            advice: Localized(en: "use one of: \(list)", zh: "可选值：\(list)")
+            summary: Localized(en: "invalid value for \(name)", zh: "参数 \(name) 的值无效"),
+            advice: Localized(en: "use one of: \(list)", zh: "可选值：\(list)"),
+            quote: found
         )
     }
 
@@ -102,10 +102,24 @@ extension Message {
         Message(
             code: "bad-number",
             severity: .info,
-            summary: Localized(en: "invalid value \"\(found)\" for \(name)", zh: "参数 \(name) 不能是“\(found)”"),
-            advice: Localized(en: "use an integer from 1 to \(max)", zh: "请填写 1 到 \(max) 之间的整数")
+            summary: Localized(en: "invalid value for \(name)", zh: "参数 \(name) 的值无效"),
+            advice: Localized(en: "use an integer from 1 to \(max)", zh: "请填写 1 到 \(max) 之间的整数"),
+            quote: found
         )
     }
+
+    static let callerLeft = Message(
+        code: "caller-left",
+        severity: .warning,
+        summary: Localized(en: "the caller left first, before the response was ready", zh: "调用方没等到响应就先断开了"),
+        advice: Localized(
+            en: """
+                compare the program's timeout with the times in `wxkeeper calls --failed`; WeChat may still have \
+                executed the call
+                """,
+            zh: "请执行 `wxkeeper calls --failed` 查看耗时，并检查程序的超时设置。这些调用在微信侧可能已经生效"
+        )
+    )
 
     package static func jsonRequired(members: [String]) -> Message {
         let list = members.joined(separator: ", ")

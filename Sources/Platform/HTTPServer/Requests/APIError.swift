@@ -14,9 +14,9 @@ package struct APIError: Error {
     package var retryAfter: Duration?
     /// Whether to respond with HTTP 200 as WeChat does.
     ///
-    /// If so, `status` is used only for logging and metrics.
+    /// If so, `status` is used only for logging.
     private(set) var isWeChatStyle = false
-    /// Whether the failure is counted but not logged.
+    /// Whether the failure is too common to log.
     private(set) var isRoutine = false
 
     package init(

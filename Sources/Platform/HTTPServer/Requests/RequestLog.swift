@@ -2,7 +2,6 @@ package import Basics
 import HTTPTypes
 package import Localization
 package import Logging
-import Synchronization
 
 /// Logs events that callers can trigger, with throttling so that a flood of rejections cannot fill the disk.
 package final class RequestLog: Sendable {
@@ -10,24 +9,17 @@ package final class RequestLog: Sendable {
 
     private let logger: Logger
     private let throttled: ThrottledLogger
-    /// The counts are initialized to zero, because otherwise Prometheus's `increase` would miss the first rejection.
-    private let counts = Mutex(Dictionary(uniqueKeysWithValues: rejectionStatuses.map { ($0.code, 0) }))
 
     package init(_ logger: Logger) {
         self.logger = logger
         throttled = ThrottledLogger(logger)
     }
 
-    /// The number of requests rejected by authentication, authorization or rate limiting, by HTTP status.
-    package var rejectionCounts: [Int: Int] { counts.withLock { $0 } }
-
-    /// Counts and logs a failure if its status is 401, 403 or 429.
+    /// Logs a failure if its status is 401, 403 or 429.
     ///
     /// If `isThrottled` is false, the calling code must limit the rate itself.
     package func record(_ failure: APIError, from address: IPAddress, isThrottled: Bool = true) {
-        guard Self.rejectionStatuses.contains(failure.status) else { return }
-        counts.withLock { $0[failure.status.code, default: 0] += 1 }
-        guard !failure.isRoutine else { return }
+        guard Self.rejectionStatuses.contains(failure.status), !failure.isRoutine else { return }
 
         let metadata: Logger.Metadata = [
             "audit": .stringConvertible(true),

@@ -80,7 +80,7 @@ package struct RequestParameters: Sendable {
     package func number(_ name: String, max: Int) throws(APIError) -> Int? {
         guard let found = self[name] else { return nil }
         guard let number = Int(found), (1...max).contains(number) else {
-            throw APIError(.badRequest, .badNumber(name: name, found: found, max: max))
+            throw APIError(.badRequest, .badNumber(name: name, found: Self.safeToQuote(found), max: max))
         }
         return number
     }
@@ -122,11 +122,9 @@ package struct RequestParameters: Sendable {
         }
     }
 
-    /// Masks text that could be a misplaced key, a link or markup, because alarms quote our errors.
-    ///
-    /// Keys have at least 16 characters.
+    /// Masks text that could be a misplaced key, because the console shows our errors.
     private static func safeToQuote(_ text: String) -> String {
-        text.isEmpty || text.isName(punctuation: "_-;", limit: 15) ? text : "***"
+        text.utf8.count < Client.minKeyBytes ? text : "***"
     }
 
     /// Detects the format from the body itself, since curl labels JSON as a form and WeChat accepts that.

@@ -1,4 +1,3 @@
-import Alarms
 import Basics
 import FoundationEssentials
 import HTTPTypes
@@ -31,16 +30,14 @@ struct ReadResponder: Sendable {
     private let gatekeeper: Gatekeeper
     private let directory: CurrentDirectory
     private let log: RequestLog
-    private let observer: any RequestObserver
-    private let outcomes: OutcomeLedger
+    private let recorder: RequestRecorder
 
-    init(_ table: RouteTable, directory: CurrentDirectory, log: RequestLog, outcomes: OutcomeLedger) {
+    init(_ table: RouteTable, directory: CurrentDirectory, log: RequestLog, recorder: RequestRecorder) {
         routesByPath = Dictionary(uniqueKeysWithValues: table.routes.filter { $0.read != nil }.map { ($0.path, $0) })
         gatekeeper = table.gatekeeper
-        observer = table.observer
         self.directory = directory
         self.log = log
-        self.outcomes = outcomes
+        self.recorder = recorder
     }
 
     /// Starts a read, or returns nil if the router has to handle the request.
@@ -59,7 +56,6 @@ struct ReadResponder: Sendable {
     /// Returns the response, or nil if the request cannot be served from memory after all.
     func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
         let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory)
-        defer { observer.recordKeyUse(of: requester) }
         requester.attribution.record(route: read.route)
         var request = ReadRequest(
             method: read.request.head.method == .POST ? .post : .get,
@@ -67,6 +63,12 @@ struct ReadResponder: Sendable {
             query: RequestParameters(query: read.query),
             body: read.body,
             requester: requester
+        )
+        let ended = EndedRequest(
+            requester: requester,
+            query: request.query,
+            authorization: read.request.authorization,
+            forwarded: read.request.forwarded
         )
         do throws(APIError) {
             // A fast-path read has neither browser headers nor a body, so it cannot come from a web page.
@@ -78,18 +80,10 @@ struct ReadResponder: Sendable {
                 query: request.query
             )
             guard let response = try read.route.read?(request) else { return nil }
-            observer.recordRead(at: read.route.path, by: requester, hasFailed: false)
-            outcomes.record(requester, error: nil, query: request.query, authorization: read.request.authorization)
+            recorder.add(ended.record())
             return response
         } catch {
-            observer.recordRead(at: read.route.path, by: requester, hasFailed: true)
-            outcomes.record(
-                requester,
-                error: error,
-                query: request.query,
-                authorization: read.request.authorization,
-                forwarded: read.request.head.headers.first(name: "Forwarded")
-            )
+            recorder.add(ended.record(error: error.message))
             log.record(error, from: requester.address)
             let language = Language(tag: read.request.head.headers.first(name: "Accept-Language"))
             return JSONResponse(read.route.formatError(error), in: language)

@@ -20,8 +20,7 @@ struct RootResponder: Sendable {
     let largeHeads: ConnectionTable
     let directory: CurrentDirectory
     let log: RequestLog
-    let observer: any RequestObserver
-    let outcomes: OutcomeLedger
+    let recorder: RequestRecorder
 
     func respond(to request: Request, on channel: any Channel, logger: Logger) async throws -> Response {
         guard let connection = connections.connection(of: channel) else { throw ChannelError.ioOnClosedChannel }
@@ -32,34 +31,36 @@ struct RootResponder: Sendable {
             }
         }
         let requester = Requester(on: connection, forwardedFor: request.headers[.xForwardedFor], directory: directory)
-        defer { observer.recordKeyUse(of: requester) }
         let query = RequestParameters(query: ArraySlice((request.uri.query ?? "").utf8))
         let source = RouteContext.Source(requester: requester, query: query, logger: logger)
         var request = request
         request.body = requester.confirmingAccess(whileReading: request.body)
 
-        var thrown: APIError?
-        defer {
-            outcomes.record(
-                requester,
-                error: thrown,
-                query: query,
-                authorization: request.headers[.authorization],
-                forwarded: request.headers[.forwarded]
-            )
-        }
+        let ended = EndedRequest(
+            requester: requester,
+            query: query,
+            authorization: request.headers[.authorization],
+            forwarded: request.headers[.forwarded]
+        )
         do {
-            return try await router.respond(to: request, context: RouteContext(source: source))
+            let response = try await router.respond(to: request, context: RouteContext(source: source))
+            // A subscriber may end a long poll whenever it likes.
+            let isTooLate = connection.hasGivenUp && requester.attribution.details.kind != .pull
+            recorder.add(ended.record(error: isTooLate ? .callerLeft : nil))
+            return response
         } catch let failure as APIError {
-            thrown = failure
+            recorder.add(ended.record(error: failure.message))
             log.record(failure, from: requester.address)
             return Response(failure, to: request)
         } catch {
             // Handlers also fail when the caller has disconnected. That is not a server error, and needs no response.
-            guard channel.isActive else { throw error }
+            guard channel.isActive else {
+                recorder.add(ended.record(error: .callerLeft))
+                throw error
+            }
             let message = Message.internalError(error)
             log.warn(message)
-            requester.attribution.update { $0.error = message }
+            recorder.add(ended.record(error: message))
             return Response(APIError(.internalServerError, message), to: request)
         }
     }

@@ -34,7 +34,7 @@ package struct Route: Sendable {
     /// Whether `node.public` serves it too.
     private(set) var isPublic = false
     /// Nil if the outcomes of its requests are not counted.
-    private(set) var outcomeKind: RequestOutcome.Kind?
+    private(set) var outcomeKind: OutcomeSeries.Kind?
     /// Runs before the access check.
     private(set) var middleware: (any MiddlewareProtocol<Request, Response, RouteContext>)?
 
@@ -82,7 +82,7 @@ package struct Route: Sendable {
     }
 
     /// Returns a route whose outcomes are counted, although its audience is usually a person rather than a program.
-    package func counted(as kind: RequestOutcome.Kind) -> Route {
+    package func counted(as kind: OutcomeSeries.Kind) -> Route {
         var route = self
         route.outcomeKind = kind
         return route
@@ -94,9 +94,6 @@ package struct Route: Sendable {
         route.middleware = middleware
         return route
     }
-
-    /// Whether its requests count as reads in the usage statistics: tokens, tickets, signatures and reports.
-    var countsAsRead: Bool { [.sdk, .client(.read), .client(.refresh)].contains(audience) }
 
     var allowedMethods: [HTTPRequest.Method] {
         guard method == .get else { return [method] }

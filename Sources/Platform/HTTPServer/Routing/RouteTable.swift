@@ -1,17 +1,6 @@
 import HTTPTypes
 package import Hummingbird
 
-/// Observes who made each request.
-///
-/// It is called on the thread that serves the request, so it must not block.
-package protocol RequestObserver: Sendable {
-    /// Called at the end of every request.
-    func recordKeyUse(of requester: Requester)
-
-    /// Called at the end of every request to a route that `countsAsRead`.
-    func recordRead(at path: String, by requester: Requester, hasFailed: Bool)
-}
-
 /// The routes that a node serves itself, used to build its routers.
 package struct RouteTable: Sendable {
     /// Responds to a request that has no route, or returns nil for a 404.
@@ -20,8 +9,6 @@ package struct RouteTable: Sendable {
     let routes: [Route]
     let fallback: Fallback
     let gatekeeper: Gatekeeper
-    let observer: any RequestObserver
-
     /// Whether a request's target matches a route, ignoring extra slashes.
     ///
     /// A route with a `{name}` parameter matches any path with the same first segment.
@@ -57,9 +44,6 @@ package struct RouteTable: Sendable {
             for method in CheckedHead.methods {
                 let route = routes.first { $0.allowedMethods.contains(method) } ?? routes[0]
                 let group = router.group()
-                if route.countsAsRead {
-                    group.add(middleware: ReadCountingMiddleware(path: path, observer: observer))
-                }
                 if let middleware = route.middleware {
                     group.add(middleware: middleware)
                 }

@@ -5,7 +5,7 @@ extension ConfigNode {
     /// A shorter secret could be brute-forced offline, for example from one message between two nodes.
     ///
     /// The gateway's `QueryField.minKeyBytes` must not exceed this, or short keys could be forwarded to WeChat.
-    static let minSecretLength = 16
+    static let minSecretLength = Client.minKeyBytes
     private static let maxSecretLength = 512
     private static let maxSecretFileBytes = 4096
     private static let secretSources = ["file", "env", "value"]

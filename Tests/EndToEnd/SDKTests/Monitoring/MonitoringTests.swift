@@ -58,7 +58,7 @@ import WeChatSimulator
             )
         }
         // A rate needs two scrapes, and this node will soon be killed.
-        try await prometheus.waitForSeries(of: #"count_over_time(wxkeeper_gateway_calls_total{errcode!="0"}[1m]) > 1"#)
+        try await prometheus.waitForSeries(of: #"count_over_time(wxkeeper_requests_total{kind="call"}[1m]) > 1"#)
         try await cluster.replaceToken(of: blog)
 
         let token = try await cluster.token(of: shop)

@@ -53,7 +53,6 @@ import Testing
                 #expect(try await connection.send(http("GET /token?appid=wx1", key: "shop-key")).status == 200)
                 #expect(try await connection.send(attempt.request).status == attempt.status, "\(attempt.request)")
             }
-            #expect(node.server.resources.log.rejectionCounts == [401: 4, 403: 5, 429: 0])
             #expect(node.logLineCount(containing: "code=key-unknown") == 1)
             #expect(node.logLineCount(containing: "shop-kez") == 0)
         }

@@ -69,9 +69,9 @@ import TokenAPI
             let connection = try await node.connect(as: .notReading)
             connection.write(String(repeating: Requests.read, count: 100))
 
-            try await eventually("the first read is served") { node.server.tokens.readCount > 0 }
+            try await eventually("the first read is served") { node.server.resources.recorder.readCount > 0 }
             try await eventually("the server gives up") { node.server.resources.connections.count == 0 }
-            #expect(node.server.tokens.readCount == 1)
+            #expect(node.server.resources.recorder.readCount == 1)
             extendLifetime(connection)
         }
     }
@@ -133,7 +133,7 @@ import TokenAPI
             let connection = try await node.connect(as: .uploading)
             let reply = try await connection.send(http("POST /token/refresh", [Requests.chunked]) + "no chunk\r\n")
             #expect(reply.status == 400)
-            try await eventually("the router rejects it") { node.server.resources.log.rejectionCounts[401] == 1 }
+            try await eventually("the router rejects it") { node.failureCount == 2 }
             try await connection.writeAll(String(repeating: "x", count: 2 << 20))
         }
     }

@@ -6,19 +6,19 @@ import Testing
 @testable import Alarms
 @testable import CallLog
 
-@Suite struct TrafficWatchTests {
-    /// A `TrafficWatch` with a fake clock that starts at noon Beijing time.
+@Suite struct QuotaWatchTests {
+    /// A `QuotaWatch` with a fake clock that starts at noon Beijing time.
     private struct Fixture {
         private static let noon = 20_000 * 86_400 + 4 * 3600
 
-        var watch = TrafficWatch()
+        var watch = QuotaWatch()
         var seconds = 0
         var isWeCom = false
 
         var now: Date { Date(unixMilliseconds: (Self.noon + seconds) * 1000) }
 
         var alarms: [Alarm] {
-            mutating get { watch.alarms(at: now) { _ in [] } }
+            mutating get { watch.alarms(at: now, clients: [:]) }
         }
 
         func call(_ errcode: Int, path: String = "/a/send") -> CallRecord {
@@ -45,8 +45,7 @@ import Testing
     @Test mutating func `one quota error raises the alarm, and a later success on that path clears it`() {
         fixture.observe(fixture.call(45009))
         fixture.run(for: 600) { [$0.call(0, path: "/a/other")] }
-        let calls = FailedCalls(app: AppID("wx1"), path: "/a/send", cause: .errcode(45009), clients: [])
-        #expect(fixture.alarms == [.quotaExceeded(calls, isDaily: true)])
+        #expect(fixture.alarms == [.quotaExceeded(by: fixture.call(45009), isDaily: true, clients: [])])
 
         fixture.run(for: 10) { [$0.call(0)] }
         #expect(fixture.alarms.isEmpty)
@@ -86,7 +85,7 @@ import Testing
         #expect(fixture.alarms.isEmpty)
     }
 
-    @Test mutating func `a replayed summary does not raise the alarm again`() {
+    @Test mutating func `a rejection that is read twice does not raise the alarm again`() {
         let rejection = fixture.call(45009)
         fixture.observe(rejection)
         fixture.run(for: 10) { [$0.call(0)] }

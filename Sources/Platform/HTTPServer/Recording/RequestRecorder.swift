@@ -1,0 +1,145 @@
+import Alarms
+import Basics
+import KeeperCore
+import Synchronization
+import Threads
+
+/// Collects the record of every request, and derives everything else from them in batches.
+///
+/// It is thread-safe. A request pays only for a short lock and, if it was a read, one dictionary lookup.
+package final class RequestRecorder: Sendable {
+    /// Receives a record, and how many identical requests it stands for.
+    ///
+    /// It must not block.
+    package typealias Consumer = @Sendable (RequestRecord, _ count: Int) -> Void
+
+    /// The labels of `wxkeeper_requests_total`.
+    struct Labels: Hashable {
+        var client: String
+        let kind: OutcomeSeries.Kind
+        let hasFailed: Bool
+    }
+
+    private static let period = Duration.milliseconds(200)
+    /// The request that fills a batch processes it, so memory is bounded and no record is dropped.
+    static let maxBatchSize = 2000
+    /// Further clients are counted as `other`.
+    private static let maxCounters = 2000
+
+    private let outcomes: OutcomeLedger
+    private let consumer: Consumer
+    private let pending = Mutex(Batch())
+    private let counters = Mutex<[Labels: Int]>([:])
+
+    init(outcomes: OutcomeLedger, consumer: @escaping Consumer) {
+        self.outcomes = outcomes
+        self.consumer = consumer
+    }
+
+    func add(_ record: RequestRecord) {
+        let isFull = pending.withLock { batch in
+            batch.add(record)
+            return batch.entries.count == Self.maxBatchSize
+        }
+        if isFull {
+            flush()
+        }
+    }
+
+    /// Processes batches until the task is cancelled.
+    func run() async {
+        while await Task.pause(for: Self.period) {
+            flush()
+        }
+        flush()
+    }
+
+    /// Returns once every record that has been added is processed.
+    func flush() {
+        counters.withLock { counters in
+            let batch = pending.withLock { exchange(&$0, with: Batch()) }
+            for (record, count) in batch.entries {
+                Self.add(record, count: count, to: &counters)
+                addOutcome(of: record, count: count)
+                consumer(record, count)
+            }
+        }
+    }
+
+    /// The number of requests since the node started.
+    var totals: [Labels: Int] {
+        flush()
+        return counters.withLock { $0 }
+    }
+
+    /// The number of tokens, tickets and signatures served since the node started.
+    package var readCount: Int {
+        totals.filter { [.token, .ticket].contains($0.key.kind) && !$0.key.hasFailed }.values.reduce(0, +)
+    }
+
+    private static func add(_ record: RequestRecord, count: Int, to counters: inout [Labels: Int]) {
+        guard let kind = record.kind else { return }
+        var labels = Labels(client: record.client ?? "", kind: kind, hasFailed: record.failure != nil)
+        if counters[labels] == nil {
+            if counters.count >= maxCounters {
+                labels.client = "other"
+            }
+            // Start the other outcome at zero, or Prometheus's `increase` would miss the first failure.
+            counters[Labels(client: labels.client, kind: kind, hasFailed: !labels.hasFailed), default: 0] += 0
+        }
+        counters[labels, default: 0] += count
+    }
+
+    private func addOutcome(of record: RequestRecord, count: Int) {
+        guard let series = record.series else { return }
+        if let failure = record.failure {
+            outcomes.addFailure(failure, to: series, after: record.call?.duration ?? .zero)
+        } else {
+            outcomes.addServed(count, to: series)
+        }
+    }
+}
+
+/// Records in the order of their arrival.
+///
+/// Identical ones, such as a program's token reads, share an entry.
+private struct Batch {
+    /// Determines the rest of a record that has neither an error nor a call.
+    private struct Identity: Hashable {
+        let kind: OutcomeSeries.Kind?
+        let client: String?
+        let keyDigest: [UInt8]?
+        let address: IPAddress
+        let app: AppID?
+        let path: String
+
+        /// Skips the fields that have few values for one client.
+        func hash(into hasher: inout Hasher) {
+            hasher.combine(client)
+            hasher.combine(address)
+            hasher.combine(app?.rawValue)
+        }
+    }
+
+    private(set) var entries: [(record: RequestRecord, count: Int)] = []
+    private var indices: [Identity: Int] = [:]
+
+    mutating func add(_ record: RequestRecord) {
+        if record.error == nil, record.call == nil {
+            let identity = Identity(
+                kind: record.kind,
+                client: record.client,
+                keyDigest: record.keyDigest,
+                address: record.address,
+                app: record.app,
+                path: record.path
+            )
+            if let index = indices[identity] {
+                entries[index].count += 1
+                return
+            }
+            indices[identity] = entries.count
+        }
+        entries.append((record, 1))
+    }
+}
