@@ -24,8 +24,8 @@ format: ## Format the Swift sources in place
 fuzz: ## Fuzz each parser of outside input for a minute
 	deploy/scripts/fuzz.sh
 
-bench: ## Measure CPU, latency, takeovers, pushes and memory; needs a quiet machine
-	deploy/scripts/install.sh wrk nginx libnginx-mod-http-echo python3-cryptography
+bench: ## Measure CPU, instructions, latency, takeovers, pushes and memory; needs a quiet machine
+	deploy/scripts/install.sh wrk valgrind nginx libnginx-mod-http-echo python3-cryptography
 	deploy/benchmark/run.py $(OPTIONS)
 
 package: ## Build a .deb and a .tar.gz in .build/packages

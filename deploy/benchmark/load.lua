@@ -117,7 +117,8 @@ function done(summary, latency)
     end
     local cpu_time = server_cpu_time() - worker:get("cpu_time_after_warm_up")
     print(string.format(
-        '{"cpu_microseconds": %f, "p50_milliseconds": %f, "p99_milliseconds": %f}',
+        '{"responses": %d, "cpu_microseconds": %f, "p50_milliseconds": %f, "p99_milliseconds": %f}',
+        summary.requests,
         cpu_time / responses,
         latency:percentile(50) / 1000,
         latency:percentile(99) / 1000

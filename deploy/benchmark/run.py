@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Measures wxkeeper's CPU, latency, takeovers, pushes and memory, and prints a report.
+"""Measures wxkeeper's CPU, instructions, latency, takeovers, pushes and memory, and prints a report.
 
 It exits with 1 on a wrong response, but not for a missed aim. See docs/internals/performance.md.
 """
@@ -14,6 +14,7 @@ import sys
 from pathlib import Path
 
 import chart
+import instructions
 import memory
 import pushes
 import report
@@ -24,7 +25,7 @@ from servers import Failure
 REPOSITORY = Path(__file__).resolve().parents[2]
 PAGE = REPOSITORY / "docs/internals/performance.md"
 OUTPUT = REPOSITORY / ".build/benchmark"
-PARTS = ["cpu", "latency", "takeovers", "pushes", "memory"]
+PARTS = ["cpu", "instructions", "latency", "takeovers", "pushes", "memory"]
 
 
 def main():
@@ -97,6 +98,8 @@ def measure(part, programs, options):
     match part:
         case "cpu":
             return speed.measure_cpu(programs, options.seconds)
+        case "instructions":
+            return instructions.measure(programs, options.seconds, OUTPUT)
         case "latency":
             return speed.measure_latency(programs, options.seconds)
         case "takeovers":

@@ -91,8 +91,8 @@ class Sandbox(contextlib.ExitStack):
         # /tmp may be in memory, where syncing a push would cost nothing.
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(dir="/var/tmp")))
 
-    def start_node(self, program, wechat, apps, cluster=None, cpu=None):
-        """Returns once the node has a token for each app."""
+    def start_node(self, program, wechat, apps, cluster=None, cpu=None, under=()):
+        """Returns once the node has a token for each app. `under` is a command that runs it, such as valgrind."""
         port = free_port()
         configuration = {
             "node": {"id": f"node-{port}", "listen": f"127.0.0.1:{port}", "state": f"state-{port}"},
@@ -108,7 +108,7 @@ class Sandbox(contextlib.ExitStack):
         file = self.folder / f"{port}.yaml"
         file.write_text(json.dumps(configuration, indent=1))
 
-        node = self._start([program, "serve", "--config", file], port, cpu)
+        node = self._start([*under, program, "serve", "--config", file], port, cpu)
         node.wait_until(lambda: f'"healthy":{len(apps)}' in node.get("/health"))
         return node
 

@@ -35,12 +35,13 @@ class Load:
 
 
 LOGIN = f"/cgi-bin/token?grant_type=client_credential&appid={APPID}&secret="
+QUERY = "?access_token=PASS&openid=o0123456789abcdefghijklmnopq&lang=zh_CN"
 MESSAGE = '{"touser":"o0123456789abcdefghijklmnopq","msgtype":"text","text":{"content":"Your order has shipped."}}'
 
 READ = Load(f"/token?appid={APPID}", TOKEN_PREFIX, header=f"Authorization: Bearer {READER_KEY}")
 READ_AND_CLOSE = Load(LOGIN + READER_KEY, TOKEN_PREFIX, header="Connection: close")
-CALL = Load("/cgi-bin/message/custom/send?access_token=PASS", CALL_RESPONSE, body=MESSAGE)
-SLOW_CALL = Load("/cgi-bin/message/template/send?access_token=PASS", CALL_RESPONSE, body=MESSAGE, connections=192)
+CALL = Load("/cgi-bin/message/custom/send" + QUERY, CALL_RESPONSE, body=MESSAGE)
+SLOW_CALL = Load("/cgi-bin/message/template/send" + QUERY, CALL_RESPONSE, body=MESSAGE, connections=192)
 
 CPU_ROWS = [
     ("read, keep-alive", READ, Aim(2.5)),
@@ -95,8 +96,8 @@ def summarize(rounds, field, average):
     return {name: average(result[field] for result in results) for name, results in rounds.items()}
 
 
-def run_wrk(name, server, load):
-    """Sends the load for one second, and returns what load.lua has measured."""
+def run_wrk(name, server, load, seconds=1):
+    """Sends the load, and returns what load.lua has measured."""
     variables = {
         "TARGET": load.target.replace("PASS", fetch_pass(name, server)),
         "HEADER": load.header,
@@ -104,7 +105,8 @@ def run_wrk(name, server, load):
         "EXPECTED": load.expected,
         "SERVER_PID": str(server.process.pid),
     }
-    command = ["wrk", "--threads=1", "--duration=1", f"--connections={load.connections}", "-s", SCRIPT, server.url]
+    options = ["--threads=1", "--timeout=30", f"--duration={seconds}", f"--connections={load.connections}"]
+    command = ["wrk", *options, "-s", SCRIPT, server.url]
     wrk = subprocess.run(pinned(command, LOAD_CPU), env=os.environ | variables, capture_output=True, text=True)
     if wrk.returncode != 0:
         path = load.target.partition("?")[0]
