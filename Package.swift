@@ -172,8 +172,8 @@ let package = Package(
             name: "HTTPServer",
             dependencies: [
                 "Alarms", "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "Storage",
-                "Threads", .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioExtras, .nioHTTP1,
-                .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioPosix, .nioSSL, .nioTLS, .serviceLifecycle,
+                "Threads", .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioEmbedded, .nioExtras,
+                .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioPosix, .nioSSL, .nioTLS, .serviceLifecycle,
             ],
             path: "Sources/Platform/HTTPServer",
             swiftSettings: settings

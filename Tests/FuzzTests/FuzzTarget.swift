@@ -60,7 +60,8 @@ enum FuzzTarget: String, CaseIterable {
         let path = WeChatPath(String(utf8: pathBytes))
         precondition(WeChatPath(path.text).pattern == path.pattern, "the sent path differs from the checked one")
 
-        let fields = QueryField.all(in: String(utf8: input.dropFirst(pathBytes.count + 1))) ?? []
+        let fields =
+            QueryField.all(in: RequestParameters(query: ArraySlice(input.dropFirst(pathBytes.count + 1)))) ?? []
         for field in fields {
             precondition(field.encoded.utf8.allSatisfy(\.isVisible), "a parameter can break the request line")
         }

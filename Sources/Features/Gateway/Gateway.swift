@@ -144,7 +144,7 @@ package final class Gateway: Sendable {
             guard let caller = try authenticator.caller(of: request, to: path, query: query, from: requester) else {
                 return nil
             }
-            return try await tokenCalls.forward(request, to: path, by: caller, from: requester)
+            return try await tokenCalls.forward(request, to: path, query: query, by: caller, from: requester)
         case .appSecret:
             return try await logins.forward(request, to: path, query: query, from: requester)
         case .keyless(let permission, let server):

@@ -33,7 +33,7 @@ struct KeylessCalls: Sendable {
     ) async throws(APIError) -> Response {
         let directory = requester.directory
         try Self.checkSize(of: query)
-        guard let queryFields = Call.fields(of: request, to: path, knownTo: directory) else {
+        guard let queryFields = Call.fields(of: request, to: path, query: query, knownTo: directory) else {
             throw APIError(.forbidden, .malformedCall(client: nil))
         }
         // SDKs post the parameters of `/sns/` as a form, with the key as `secret`. Only robot calls have a real body.

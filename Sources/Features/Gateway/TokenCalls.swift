@@ -21,11 +21,12 @@ struct TokenCalls: Sendable {
     func forward(
         _ request: Request,
         to path: WeChatPath,
+        query: RequestParameters,
         by caller: Caller,
         from requester: Requester
     ) async throws(APIError) -> Response {
         try limiter.admit(caller.client, .calls)
-        let (app, fields) = try check(request, to: path, by: caller, in: requester.directory)
+        let (app, fields) = try check(request, to: path, query: query, by: caller, in: requester.directory)
         requester.attribution.record(app: app)
         try app.requireToken()
         let call = Call(request, to: path, query: fields, as: .token(app, client: caller.client), from: requester)
@@ -89,12 +90,13 @@ struct TokenCalls: Sendable {
     private func check(
         _ request: Request,
         to path: WeChatPath,
+        query: RequestParameters,
         by caller: Caller,
         in directory: Directory
     ) throws(APIError) -> (app: App, fields: [QueryField]) {
         let client = caller.client
         guard client.can(.call) else { throw client.rejection(.mayNotCall(client: client.id)) }
-        guard let fields = Call.fields(of: request, to: path, knownTo: directory) else {
+        guard let fields = Call.fields(of: request, to: path, query: query, knownTo: directory) else {
             throw client.rejection(.malformedCall(client: client.id))
         }
         guard client.mayCall(path: path.text) else {

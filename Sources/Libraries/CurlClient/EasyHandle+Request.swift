@@ -81,7 +81,16 @@ extension EasyHandle {
 
     private func setRequestLine(of request: CurlRequest) throws(CurlError) {
         try set(CURLOPT_CUSTOMREQUEST, to: request.method)
-        try set(CURLOPT_URL, to: request.url.text)
+        var url = request.url
+        // libcurl formats a URL several times, byte by byte. Only a proxy needs the query there.
+        if request.proxy == nil, !url.path.isEmpty, let query = url.query.take() {
+            let target = url.path + "?" + query
+            guard target.allBytesSatisfy(\.isVisible) else {
+                throw CurlError(.request, "the URL contains an invalid character")
+            }
+            try set(CURLOPT_REQUEST_TARGET, to: target)
+        }
+        try set(CURLOPT_URL, to: url.text)
         // Don't let libcurl resolve `..`, or it would send a different path from the one the caller validated.
         try set(CURLOPT_PATH_AS_IS, to: true)
     }
@@ -111,8 +120,8 @@ extension EasyHandle {
         var lines = ["Expect:"]
 
         for (name, value) in headers {
-            let isNameValid = name.utf8.allSatisfy(\.isUnreserved)
-            let isValueValid = value.utf8.allSatisfy { $0 >= UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
+            let isNameValid = name.allBytesSatisfy(\.isUnreserved)
+            let isValueValid = value.allBytesSatisfy { $0 >= UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
             guard isNameValid, isValueValid else {
                 throw CurlError(.request, "a header contains an invalid character")
             }

@@ -36,9 +36,17 @@ package final class NodeServer: Sendable {
         var limits = resources.limits
         // An upload also stalls while WeChat is not reading, and then the client should get the gateway's 504.
         limits.upload = max(limits.upload, TimeAmount(configuration.wechat.gatewayTimeout + .seconds(5)))
+        let standardHeaders = StandardHeaders(node: configuration.node.id)
         var settings = ExchangeHandler.Settings(
             limits: limits,
-            standardHeaders: StandardHeaders(node: configuration.node.id),
+            standardHeaders: standardHeaders,
+            responseCache: ResponseCache(standardHeaders: standardHeaders),
+            reads: ReadResponder(
+                table,
+                directory: resources.directory,
+                log: resources.log,
+                recorder: resources.recorder
+            ),
             isOwnPath: table.contains,
             isReady: isReady,
             recorder: resources.recorder
@@ -47,12 +55,6 @@ package final class NodeServer: Sendable {
             address: configuration.node.listen,
             tls: resources.tls,
             settings: settings,
-            reads: ReadResponder(
-                table,
-                directory: resources.directory,
-                log: resources.log,
-                recorder: resources.recorder
-            ),
             root: RootResponder(
                 router: table.makeRouter(),
                 connections: resources.connections,
@@ -69,12 +71,12 @@ package final class NodeServer: Sendable {
             return
         }
         settings.limits = limits.forPublicPort
+        settings.reads = nil
         settings.recorder = nil
         publicPort = ServerPort(
             address: publicAddress,
             tls: try configuration.node.publicTLS.map(ServerTLS.init),
             settings: settings,
-            reads: nil,
             root: RootResponder(
                 router: table.makePublicRouter(),
                 connections: ConnectionTable(limit: settings.limits.count),

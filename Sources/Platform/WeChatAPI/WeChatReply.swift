@@ -84,7 +84,9 @@ extension CurlResponse {
     fileprivate var isFile: Bool {
         if header("Content-Disposition") != nil { return true }
 
-        guard let type = header("Content-Type")?.lowercased(), !type.isEmpty else { return false }
-        return !Self.replyTypes.contains { type.hasPrefix($0) }
+        guard let type = header("Content-Type"), !type.isEmpty else { return false }
+        return !Self.replyTypes.contains { replyType in
+            type.utf8.starts(with: replyType.utf8) { $0.asciiLowercased == $1 }
+        }
     }
 }

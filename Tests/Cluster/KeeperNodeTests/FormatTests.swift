@@ -111,10 +111,10 @@ import Testing
         #"{"wrongRecipient": {}}"#,
         #"{"caughtUp": {"_0": true}}"#,
         """
-        {"outcomes": {"_0": {"suspects": [], "rows": [
+        {"outcomes": {"_0": {"rows": [
           {"app": "wx1", "kind": "call", "program": {"client": {"id": "shop"}}},
           {"causeVotes": 0, "slices": [
-            {"start": {"nanoseconds": -2}, "end": {"nanoseconds": -1}, "served": 1, "failed": 0}]}]}}}
+            {"end": {"nanoseconds": -1}, "failed": 0, "served": 1, "start": {"nanoseconds": -2}}]}], "suspects": []}}}
         """,
     ])
     func `the peer response format is stable`(reply: String) throws {

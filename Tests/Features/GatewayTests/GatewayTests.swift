@@ -83,7 +83,7 @@ import WeChatSimulator
                 #expect(try await node.get("/cgi-bin/menu/delete?private", key: "bot-key").errcode == 48001)
             }
             #expect(wechat.targets.isEmpty)
-            #expect(node.logLineCount(containing: "client bot is not allowed to call /cgi-bin/menu/delete") == 3)
+            #expect(node.logLineCount(containing: "/cgi-bin/menu/delete") == 3)
             #expect(node.logLineCount(containing: "private") == 0)
             #expect(node.logLineCount(containing: "bot-key") == 0)
         }

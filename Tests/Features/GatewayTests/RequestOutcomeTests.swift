@@ -1,5 +1,4 @@
 import Basics
-import ClusterLab
 import Gateway
 import Localization
 import NIOCore

@@ -163,7 +163,7 @@ struct DropInController: Sendable {
 
     private func grant(
         _ login: Login,
-        after start: consuming JSONWriter = JSONWriter()
+        after start: consuming FlatJSON = FlatJSON()
     ) throws(APIError) -> JSONResponse {
         var json = start
         if login.client.can(.call) {
@@ -204,7 +204,7 @@ struct DropInController: Sendable {
             let isCallerError = error.status != .serviceUnavailable
             throw isCallerError ? .weChat(40_097, error.message) : error
         }
-        var json = JSONWriter.success
+        var json = FlatJSON.success
         json.add("ticket", reading.credential.token.secret)
         json.add("expires_in", max(Int(reading.expiresIn), Self.minTicketSeconds))
         return JSONResponse(json, epoch: reading.credential.epoch)
@@ -224,13 +224,13 @@ struct DropInController: Sendable {
     }
 }
 
-extension JSONWriter {
-    /// A writer that starts with `errcode` 0 and `errmsg` "ok".
+extension FlatJSON {
+    /// An object that starts with `errcode` 0 and `errmsg` "ok".
     ///
     /// Use this only where WeChat sends these fields too. In other responses, some SDKs treat any `errcode` as a
     /// failure.
-    fileprivate static var success: JSONWriter {
-        var json = JSONWriter()
+    fileprivate static var success: FlatJSON {
+        var json = FlatJSON()
         json.add("errcode", 0)
         json.add("errmsg", "ok")
         return json

@@ -26,7 +26,7 @@ struct SignatureController: Sendable {
         let timestamp = Date.now.unixSeconds
         let signed = "jsapi_ticket=\(ticket.token.secret)&noncestr=\(nonce)&timestamp=\(timestamp)&url=\(page)"
 
-        var json = JSONWriter()
+        var json = FlatJSON()
         json.add("appId", app.corporation ?? app.id.rawValue)
         json.add("timestamp", timestamp)
         json.add("nonceStr", nonce)
@@ -46,7 +46,7 @@ struct SignatureController: Sendable {
         let values = (given + [nonce, String(timestamp), ticket.token.secret]).map(\.utf8)
         let signed = values.sorted { $0.lexicographicallyPrecedes($1) }.joined()
 
-        var json = JSONWriter()
+        var json = FlatJSON()
         json.add("timestamp", timestamp)
         json.add("nonce_str", nonce)
         json.add("signature", Crypto.sha1(signed).hex)

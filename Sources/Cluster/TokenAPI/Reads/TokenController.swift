@@ -40,11 +40,11 @@ struct TokenController: Sendable {
 
     private func response(
         with reading: Reading,
-        as name: StaticString,
+        as name: String,
         of app: App,
         after refresh: Tokens.RefreshResult? = nil
     ) -> JSONResponse {
-        var json = JSONWriter()
+        var json = FlatJSON()
         json.add("appid", app.id.rawValue)
         json.add(name, reading.credential.token.secret)
         json.add("expires_in", Int(reading.expiresIn))

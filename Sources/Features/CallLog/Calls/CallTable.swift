@@ -14,7 +14,7 @@ enum CallTable {
 
     static func rows(for calls: [CallRecord]) -> [[String]] {
         // Rare errors come first, so that many variants of one error cannot displace them.
-        let rarestFirst = calls.grouped(by: \.error).sorted { $0.count < $1.count }
+        let rarestFirst = calls.filter { $0.errorMessage != nil }.grouped(by: \.error).sorted { $0.count < $1.count }
         let distinct = rarestFirst.flatMap { Set($0.compactMap(\.errorMessage)) }
         let messages = Array(distinct.prefix(maxMessages))
         return messages.map(row(for:)) + calls.map { row(for: $0, messages: messages) }

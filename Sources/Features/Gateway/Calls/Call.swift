@@ -59,10 +59,15 @@ struct Call {
     }
 
     /// Returns a request's query fields, or nil if it cannot be forwarded because of its method, path or field count.
-    static func fields(of request: Request, to path: WeChatPath, knownTo directory: Directory) -> [QueryField]? {
+    static func fields(
+        of request: Request,
+        to path: WeChatPath,
+        query: RequestParameters,
+        knownTo directory: Directory
+    ) -> [QueryField]? {
         guard path.isPlain, request.method == .get || request.method == .post else { return nil }
         guard !path.containsCredential(knownTo: directory) else { return nil }
-        return QueryField.all(in: request.uri.query)
+        return QueryField.all(in: query)
     }
 
     var app: App? {

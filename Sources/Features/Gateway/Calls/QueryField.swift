@@ -15,30 +15,28 @@ struct QueryField {
     ///
     /// We compare names in this form because we cannot know which spellings WeChat treats as equal.
     let foldedName: String
-    /// The field as it is sent to WeChat.
-    let encoded: String
+    /// Nil if the field is not from the caller's query.
+    private let asSent: ArraySlice<UInt8>?
 
-    init(name: String, value: String) {
+    init(name: String, value: String, asSent: ArraySlice<UInt8>? = nil) {
         self.name = name
         self.value = value
+        self.asSent = asSent
         foldedName = Self.fold(name)
-        encoded = Form.encode([(name, value)])
     }
 
-    /// Keeps the caller's encoding, but escapes `;`, which some servers treat as `&`.
-    private init(asSent bytes: ArraySlice<UInt8>) {
-        let decoded = Form.fields(bytes, plusIsSpace: false)[0]
-        name = decoded.name
-        value = decoded.value
-        foldedName = Self.fold(name)
-        encoded = String(utf8: bytes).percentEncoded(keeping: "%=+,/:?@!$'()*[]|")
+    /// Returns a query's fields, or nil if there are too many.
+    static func all(in query: RequestParameters) -> [QueryField]? {
+        guard !query.exceedsLimit else { return nil }
+        return zip(query.pairs, query.encodedFields).map { QueryField(name: $0.name, value: $0.value, asSent: $1) }
     }
 
-    /// Parses a query into fields, or returns nil if there are too many.
-    static func all(in query: String?) -> [QueryField]? {
-        let parts = Array((query ?? "").utf8).split(separator: UInt8(ascii: "&"))
-        guard parts.count <= RequestParameters.maxCount else { return nil }
-        return parts.map { QueryField(asSent: $0) }
+    /// The field as it is sent to WeChat.
+    ///
+    /// It keeps the caller's encoding, but escapes `;`, which some servers treat as `&`.
+    var encoded: String {
+        guard let asSent else { return Form.encode([(name, value)]) }
+        return String(utf8: asSent).percentEncoded(keeping: "%=+,/:?@!$'()*[]|")
     }
 
     /// Whether the name is one of `reservedNames`, in any spelling.
@@ -55,23 +53,21 @@ struct QueryField {
 
     /// Whether the name or the value contains a client key or a pass.
     fileprivate func containsCredential(knownTo directory: Directory) -> Bool {
-        // A key that is configured by its hash may be shorter than the others.
-        if value.utf8.count < Client.minKeyBytes, directory.knows(key: value) { return true }
         let candidates = Self.possibleCredentials(in: name) + Self.possibleCredentials(in: value)
         return candidates.contains(where: directory.isCredential)
     }
 
     private static func fold(_ name: String) -> String {
-        String(utf8: name.utf8.filter(\.isAlphanumeric).map(\.asciiLowercased))
+        if name.allBytesSatisfy({ $0.isAlphanumeric && $0 == $0.asciiLowercased }) { return name }
+        return String(utf8: name.utf8.filter(\.isAlphanumeric).map(\.asciiLowercased))
     }
 
     /// Returns the substrings of `text` that could be a key.
     ///
     /// We only have the hashes of keys, so we cannot search for one and have to guess where it starts and ends.
     private static func possibleCredentials(in text: String) -> [String] {
-        guard text.utf8.count >= Client.minKeyBytes else { return [] }
-        // Most long values, such as openids, are a single word.
-        if text.utf8.allSatisfy(isInWord) { return [text] }
+        // Nearly all names and values are a single word.
+        if text.allBytesSatisfy(isInWord) { return [text] }
 
         // A URL nested in the value is percent-encoded twice.
         let bytes = Array(text.percentDecoded.utf8)
@@ -79,7 +75,9 @@ struct QueryField {
         let words = bytes.split { !isInWord($0) }
         // A user-chosen key may contain punctuation, as in `Bearer a+key/`.
         let phrases = bytes.split(maxSplits: maxPhrases) { " \"'&;".utf8.contains($0) }
-        return [text.trimmed] + (words + phrases).filter { $0.count >= Client.minKeyBytes }.map { String(utf8: $0) }
+        // Only a key that is configured by its hash can be shorter. We look for it in the likeliest place.
+        let longParts = (words + phrases.dropLast()).filter { $0.count >= Client.minKeyBytes }
+        return [text.trimmed] + (longParts + phrases.suffix(1)).map { String(utf8: $0) }
     }
 
     private static func isInWord(_ byte: UInt8) -> Bool {

@@ -49,11 +49,17 @@ package final class PassIssuer: Sendable {
     }
 
     /// Verifies a pass against the current configuration, and returns its claims and the key that fetched it.
+    ///
+    /// `pass` is the result of `Pass(unverified:)`.
     /// - Throws: Errcode 42001 (expired) even for an invalid pass, because some programs fetch a new token only when
     ///   they see that code.
-    func verify(_ text: String, from requester: Requester) throws(APIError) -> (Pass, Directory.KeyHolder) {
+    func verify(
+        _ text: String,
+        claiming pass: Pass?,
+        from requester: Requester
+    ) throws(APIError) -> (Pass, Directory.KeyHolder) {
         let directory = requester.directory
-        guard let pass = Pass(unverified: text), let client = directory.client(id: pass.client), client.can(.call)
+        guard let pass, let client = directory.client(id: pass.client), client.can(.call)
         else {
             try directory.requireComplete()
             throw APIError(.unauthorized, .badPass, errcode: 42_001)

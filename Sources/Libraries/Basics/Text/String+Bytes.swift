@@ -11,6 +11,15 @@ extension String {
 
     /// Whether the string is pure ASCII, and therefore safe to compare and hash.
     package var isASCII: Bool { utf8Span.isKnownASCII || utf8.allSatisfy { $0 < 0x80 } }
+
+    /// Like `utf8.allSatisfy`, but several times faster.
+    @inlinable package func allBytesSatisfy(_ predicate: (UInt8) -> Bool) -> Bool {
+        let bytes = utf8.span
+        for index in bytes.indices where !predicate(bytes[index]) {
+            return false
+        }
+        return true
+    }
 }
 
 extension StringProtocol {
@@ -29,7 +38,9 @@ extension StringProtocol {
 
     /// The text without ASCII spaces and control characters at either end.
     @inlinable package var trimmed: String {
-        let bytes = String(self).utf8
+        let text = String(self)
+        let bytes = text.utf8
+        guard bytes.first?.isSpaceOrControl == true || bytes.last?.isSpaceOrControl == true else { return text }
         guard let first = bytes.firstIndex(where: { !$0.isSpaceOrControl }),
             let last = bytes.lastIndex(where: { !$0.isSpaceOrControl })
         else { return "" }

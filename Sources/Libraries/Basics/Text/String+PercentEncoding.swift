@@ -3,7 +3,10 @@ private let uppercaseHexDigits = Array("0123456789ABCDEF".utf8)
 extension StringProtocol {
     /// Percent-encodes everything except unreserved characters and the characters in `kept`.
     package func percentEncoded(keeping kept: String = "") -> String {
-        String(percentEncoding: Array(utf8)) { $0.isUnreserved || kept.utf8.contains($0) }
+        func isKept(_ byte: UInt8) -> Bool { byte.isUnreserved || kept.utf8.contains(byte) }
+
+        let text = String(self)
+        return text.allBytesSatisfy(isKept) ? text : String(percentEncoding: Array(text.utf8), keeping: isKept)
     }
 
     /// The text with its `%XX` escapes decoded.

@@ -3,11 +3,13 @@ extension StringProtocol {
     ///
     /// The text is truncated to `limit` bytes, and every byte that is not printable ASCII is replaced with `?`.
     package func printable(limit: Int = 80) -> String {
-        let bytes = String(self).utf8
-        let printableBytes = bytes.prefix(limit).map { byte in
-            let isPrintable = byte.isVisible || byte == UInt8(ascii: " ")
-            return isPrintable ? byte : UInt8(ascii: "?")
-        }
+        func isPrintable(_ byte: UInt8) -> Bool { byte.isVisible || byte == UInt8(ascii: " ") }
+
+        let text = String(self)
+        let bytes = text.utf8
+        if bytes.count <= limit, text.allBytesSatisfy(isPrintable) { return text }
+
+        let printableBytes = bytes.prefix(limit).map { isPrintable($0) ? $0 : UInt8(ascii: "?") }
         let ellipsis = bytes.count > limit ? "..." : ""
         return String(utf8: printableBytes) + ellipsis
     }

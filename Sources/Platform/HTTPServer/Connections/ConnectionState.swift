@@ -203,16 +203,23 @@ struct ConnectionState {
 
     // MARK: The response
 
-    mutating func beginResponse(with head: inout HTTPResponseHead, isReady: Bool) {
+    mutating func beginResponse(isReady: Bool) {
         if phase == .readingBody {
             ignoreRemainingInput()
         }
         if isQuiescing || !isReady {
             exchange.disableKeepAlive()
         }
-        exchange.respond(with: &head)
+        exchange.beginResponse()
     }
 
+    /// See `Exchange.frame`.
+    mutating func frame(_ head: inout HTTPResponseHead) {
+        exchange.frame(&head)
+    }
+
+    /// Whether the connection will close after the current response.
+    var isLastResponse: Bool { exchange.ending != .keepAlive }
     mutating func writabilityChanged(to isWritable: Bool, at now: NIODeadline) {
         self.isWritable = isWritable
         since = now

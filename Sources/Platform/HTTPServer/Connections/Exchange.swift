@@ -128,9 +128,12 @@ struct Exchange {
         ending = .linger
     }
 
-    /// Adjusts the response head to say how the body is delimited and whether the connection will close.
-    mutating func respond(with head: inout HTTPResponseHead) {
+    mutating func beginResponse() {
         hasResponded = true
+    }
+
+    /// Decides whether the response has a body and how it is delimited, and adjusts its head to match.
+    mutating func frame(_ head: inout HTTPResponseHead) {
         if !head.status.mayHaveResponseBody {
             sendsBody = false
         }
@@ -139,9 +142,6 @@ struct Exchange {
             head.version = .http1_0
             isDelimitedByClose = true
             disableKeepAlive()
-        }
-        if ending != .keepAlive {
-            head.headers.add(name: "Connection", value: "close")
         }
     }
 }

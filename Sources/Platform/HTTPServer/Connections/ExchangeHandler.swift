@@ -8,7 +8,9 @@ import NIOTLS
 
 /// Allows one request at a time on a connection, and closes the connection when its `ConnectionState` says so.
 ///
-/// The handler sits behind NIO's decoder and encoder, so it sees responses from both the `ReadHandler` and the router.
+/// The handler sits behind NIO's decoder and encoder. It passes reads to the `ReadResponder`, because the router's task
+/// and its two thread hops would be most of their cost, and all other requests to the router.
+///
 /// After a request ends, no other request is decoded until the response has been written to the socket. A caller that
 /// never reads can therefore tie up at most one response.
 ///
@@ -16,21 +18,17 @@ import NIOTLS
 /// closes. NIO's `HTTPServerPipelineHandler` would instead queue all such requests in memory.
 final class ExchangeHandler: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
-    typealias InboundOut = RequestPart
+    typealias InboundOut = HTTPServerRequestPart
     typealias OutboundIn = HTTPServerResponsePart
     typealias OutboundOut = HTTPServerResponsePart
-
-    /// A request part that has passed validation.
-    enum RequestPart {
-        case head(CheckedHead)
-        case body(ByteBuffer)
-        case end
-    }
 
     /// The settings shared by all of a server's connections.
     struct Settings: Sendable {
         var limits: ConnectionLimits
         let standardHeaders: StandardHeaders
+        let responseCache: ResponseCache
+        /// Nil on a port that does not serve tokens.
+        var reads: ReadResponder?
         /// Whether a target is one of our own paths, which never carry an upload for WeChat.
         let isOwnPath: @Sendable (_ target: String) -> Bool
         /// Whether the node is ready.
@@ -48,6 +46,11 @@ final class ExchangeHandler: ChannelDuplexHandler {
         let task: Scheduled<Void>
     }
 
+    /// The context of NIO's encoder.
+    ///
+    /// Bytes that are written to it bypass the encoder.
+    var encoderContext: ChannelHandlerContext?
+
     private let connection: Connection
     private let loop: any EventLoop
     private let settings: Settings
@@ -57,6 +60,8 @@ final class ExchangeHandler: ChannelDuplexHandler {
     private var timer: Timer?
     /// The body chunks from one read, joined so that tiny chunks do not each wake the router.
     private var pendingBody: ByteBuffer?
+    /// The current request, if it is a read that we are holding back from the router.
+    private var heldRead: ReadResponder.PendingRead?
     private var hasPendingRead = false
 
     init(for connection: Connection, usesTLS: Bool, settings: Settings) {
@@ -73,6 +78,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     func handlerRemoved(context: ChannelHandlerContext) {
         self.context = nil
+        encoderContext = nil
         state.close()
         timer?.task.cancel()
         timer = nil
@@ -101,8 +107,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
                 pendingBody.setOrWriteBuffer(&bytes)
             case (.readingBody, .end):
                 state.requestEnded(at: loop.now)
-                deliverPendingBody(context)
-                context.fireChannelRead(wrapInboundOut(.end))
+                endRequest(context)
             default:
                 state.ignoreRemainingInput()
             }
@@ -132,9 +137,23 @@ final class ExchangeHandler: ChannelDuplexHandler {
         if request.contentLength <= RequestParameters.maxBodyBytes {
             sendContinue(context)
         }
-        context.fireChannelRead(wrapInboundOut(.head(request)))
+        heldRead = settings.reads?.begin(request)
+        if heldRead == nil {
+            context.fireChannelRead(wrapInboundOut(.head(request.head)))
+        }
     }
 
+    private func endRequest(_ context: ChannelHandlerContext) {
+        if let read = heldRead.take() {
+            if let response = settings.reads?.respond(to: read, body: pendingBody, on: connection) {
+                pendingBody = nil
+                return sendCached(response, context)
+            }
+            context.fireChannelRead(wrapInboundOut(.head(read.request.head)))
+        }
+        deliverPendingBody(context)
+        context.fireChannelRead(wrapInboundOut(.end(nil)))
+    }
     private func sendContinue(_ context: ChannelHandlerContext) {
         guard state.sendContinue() else { return }
         let head = HTTPResponseHead(version: .http1_1, status: .continue)
@@ -142,7 +161,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     }
 
     private func deliverPendingBody(_ context: ChannelHandlerContext) {
-        guard let bytes = pendingBody else { return }
+        guard heldRead == nil, let bytes = pendingBody else { return }
         pendingBody = nil
         context.fireChannelRead(wrapInboundOut(.body(bytes)))
     }
@@ -172,15 +191,16 @@ final class ExchangeHandler: ChannelDuplexHandler {
         }
         switch unwrapOutboundIn(data) {
         case .head(var head):
-            settings.standardHeaders.add(to: &head.headers)
-            state.beginResponse(with: &head, isReady: settings.isReady())
+            state.beginResponse(isReady: settings.isReady())
+            state.frame(&head)
+            settings.standardHeaders.add(to: &head.headers, closesConnection: state.isLastResponse)
             context.write(wrapOutboundOut(.head(head)), promise: promise)
         case .body where state.sendsBody:
             context.write(data, promise: promise)
         case .body:
             promise?.succeed()
         case .end:
-            endResponse(context).cascade(to: promise)
+            endResponse(context) { context.write(wrapOutboundOut(.end(nil))) }.cascade(to: promise)
         }
     }
 
@@ -210,17 +230,38 @@ final class ExchangeHandler: ChannelDuplexHandler {
         guard !state.hasResponded else { return close() }
         settings.recorder?.add(RequestRecord(protocolError: failure.message, on: connection))
         state.rejectRequest()
-        JSONResponse(failure, in: .english).write { part in
-            write(context: context, data: wrapOutboundOut(part), promise: nil)
-        }
+        send(JSONResponse(failure, in: .english), context)
+    }
+
+    private func send(_ response: JSONResponse, _ context: ChannelHandlerContext) {
+        let (head, body) = response.encodedParts()
+        write(context: context, data: wrapOutboundOut(.head(head)), promise: nil)
+        write(context: context, data: wrapOutboundOut(.body(.byteBuffer(body))), promise: nil)
+        write(context: context, data: wrapOutboundOut(.end(nil)), promise: nil)
         flush(context: context)
     }
 
-    private func endResponse(_ context: ChannelHandlerContext) -> EventLoopFuture<Void> {
+    /// Like `send`, but skips the encoding if possible.
+    ///
+    /// The request must not be HEAD.
+    private func sendCached(_ response: JSONResponse, _ context: ChannelHandlerContext) {
+        state.beginResponse(isReady: settings.isReady())
+        let bytes = settings.responseCache.bytes(of: response, closesConnection: state.isLastResponse)
+        guard let bytes, let encoderContext else { return send(response, context) }
+
+        endResponse(context) { encoderContext.write(NIOAny(bytes)) }
+        flush(context: context)
+    }
+
+    @discardableResult
+    private func endResponse(
+        _ context: ChannelHandlerContext,
+        lastWrite: () -> EventLoopFuture<Void>
+    ) -> EventLoopFuture<Void> {
         state.responseEnded(at: loop.now)
         resumeReading(context)
         discardUnwantedInput(context)
-        let sent = context.write(wrapOutboundOut(.end(nil)))
+        let sent = lastWrite()
         sent.assumeIsolated().whenComplete { result in
             switch result {
             case .success: self.finishExchange(context)

@@ -7,7 +7,7 @@ import NIOSSL
 /// The channel pipeline of each incoming connection.
 ///
 ///     ProtocolCheck → NIOSSL → RecordSplitter → InputFilter → NIOHTTP1
-///         → ExchangeHandler → ReadHandler → RouterHandover → router
+///         → ExchangeHandler → RouterHandover → router
 ///
 /// Unlike Hummingbird's own `HTTP1Channel`, it serves reads on the event loop, at less than half the cost of a route.
 ///
@@ -23,7 +23,6 @@ struct KeeperChannel: HTTPChannelHandler {
     private static let readSize = 4096
 
     let responder: Responder
-    let reads: ReadResponder?
     let connections: ConnectionTable
     let settings: ExchangeHandler.Settings
     let tls: ServerTLS?
@@ -81,11 +80,12 @@ struct KeeperChannel: HTTPChannelHandler {
 
         var decoderLimits = NIOHTTPDecoderLimitConfiguration()
         decoderLimits.maxHeaderFieldCount = CheckedHead.maxHeaderCount
+        let encoder = HTTPResponseEncoder()
         let exchanges = ExchangeHandler(for: connection, usesTLS: tls != nil, settings: settings)
         try pipeline.addHandler(InputFilter(for: exchanges))
-        try pipeline.addHandler(HTTPResponseEncoder())
+        try pipeline.addHandler(encoder)
         try pipeline.addHandler(ByteToMessageHandler(HTTPRequestDecoder(limitConfiguration: decoderLimits)))
         try pipeline.addHandler(exchanges)
-        try pipeline.addHandler(ReadHandler(for: connection, reads: reads))
+        exchanges.encoderContext = try pipeline.context(handler: encoder)
     }
 }

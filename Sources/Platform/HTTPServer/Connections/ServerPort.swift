@@ -22,9 +22,7 @@ struct ServerPort: Sendable {
     let address: HostPort
     let tls: ServerTLS?
     let settings: ExchangeHandler.Settings
-    /// Nil on a port that does not serve tokens.
-    let reads: ReadResponder?
-    /// Handles the requests that `reads` does not, and owns this port's connection table.
+    /// Handles the requests that the fast path does not, and owns this port's connection table.
     let root: RootResponder
     let logger: Logger
 
@@ -100,7 +98,6 @@ struct ServerPort: Sendable {
                 let response = try await root.respond(to: request, on: channel, logger: logger)
                 try await writer.write(response: response.head, body: response.body)
             },
-            reads: reads,
             connections: root.connections,
             settings: settings,
             tls: tls,

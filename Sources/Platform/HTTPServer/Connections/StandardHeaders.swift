@@ -18,7 +18,7 @@ final class StandardHeaders: Sendable {
         self.node = node
     }
 
-    func add(to headers: inout HTTPHeaders) {
+    func add(to headers: inout HTTPHeaders, closesConnection: Bool) {
         headers.reserveCapacity(headers.count + 6)
         headers.add(name: "Date", value: date)
         headers.add(name: "X-Wxkeeper-Node", value: node.rawValue)
@@ -30,6 +30,9 @@ final class StandardHeaders: Sendable {
         // the console's page has a policy of its own.
         if !headers.contains(name: "Content-Security-Policy") {
             headers.add(name: "Content-Security-Policy", value: "sandbox")
+        }
+        if closesConnection {
+            headers.add(name: "Connection", value: "close")
         }
     }
 

@@ -3,54 +3,71 @@ package import HTTPTypes
 package import HummingbirdCore
 package import KeeperCore
 package import Localization
-package import NIOCore
+import NIOCore
+import NIOHTTP1
 
 /// A small response that either the router or the handler on the event loop can send.
-package struct JSONResponse: Sendable {
+package struct JSONResponse: Equatable, Sendable {
     package static let contentType = "application/json; charset=utf-8"
     /// A challenge that, unlike `Basic`, does not make browsers prompt for a password.
     package static let bearerChallenge = #"Bearer realm="wxkeeper""#
 
-    package let status: HTTPResponse.Status
-    /// The headers other than `Content-Type` and `Content-Length`.
-    package private(set) var headers: [(name: String, value: String)] = []
-    package let body: ByteBuffer
+    fileprivate let json: FlatJSON
+    fileprivate let status: HTTPResponse.Status
+    private var epoch: Epoch?
+    private var retryAfter: Duration?
 
     /// Creates a successful response.
     ///
     /// `epoch` is the term of the leader that fetched the credential.
-    package init(_ json: consuming JSONWriter, epoch: Epoch? = nil) {
+    package init(_ json: consuming FlatJSON, epoch: Epoch? = nil) {
         status = .ok
-        body = json.finish()
-        if let epoch {
-            headers = [("X-Wxkeeper-Epoch", String(epoch))]
-        }
+        self.json = json
+        self.epoch = epoch
     }
 
     package init(_ failure: APIError, in language: Language) {
-        var json = JSONWriter()
+        var json = FlatJSON()
         json.add("errcode", failure.errcode ?? failure.status.code)
         json.add("errmsg", failure.message.sentence(in: language))
         status = failure.isWeChatStyle ? .ok : failure.status
-        body = json.finish()
-        if let wait = failure.retryAfter {
+        self.json = json
+        retryAfter = failure.retryAfter
+    }
+
+    /// Returns the response in the form that NIO's encoder expects.
+    func encodedParts() -> (head: HTTPResponseHead, body: ByteBuffer) {
+        let body = json.encoded()
+        let framing = [("Content-Type", Self.contentType), ("Content-Length", String(body.readableBytes))]
+        let status = HTTPResponseStatus(statusCode: status.code)
+        return (HTTPResponseHead(version: .http1_1, status: status, headers: HTTPHeaders(framing + headers)), body)
+    }
+
+    /// The headers other than `Content-Type` and `Content-Length`.
+    fileprivate var headers: [(name: String, value: String)] {
+        var headers: [(name: String, value: String)] = []
+        if let epoch {
+            headers.append(("X-Wxkeeper-Epoch", String(epoch)))
+        }
+        if let wait = retryAfter {
             let secondsRoundedUp = (wait.milliseconds + 999) / 1000
             headers.append(("Retry-After", String(max(1, secondsRoundedUp))))
         }
         if status == .unauthorized {
             headers.append(("WWW-Authenticate", #"Basic realm="wxkeeper""#))
         }
+        return headers
     }
 }
 
 extension Response {
-    package init(_ json: JSONResponse) {
+    package init(_ response: JSONResponse) {
         self.init(
-            status: json.status,
+            status: response.status,
             headers: [.contentType: JSONResponse.contentType],
-            body: .init(byteBuffer: json.body)
+            body: .init(byteBuffer: response.json.encoded())
         )
-        for header in json.headers {
+        for header in response.headers {
             guard let name = HTTPField.Name(header.name) else { continue }
             headers[name] = header.value
         }

@@ -18,14 +18,16 @@ package struct RequestParameters: Sendable {
 
     /// The parameters in the order in which they were sent, including duplicates.
     package private(set) var pairs: [(name: String, value: String)] = []
-
+    /// Each of the `pairs` as it was sent, if they come from a query alone.
+    package private(set) var encodedFields: [ArraySlice<UInt8>] = []
     package init() {}
 
     /// Parses a query, leaving `+` unchanged.
     ///
     /// Programs paste Base64 keys into URLs, and none of our values has a space.
     package init(query: ArraySlice<UInt8>) {
-        pairs = Form.fields(query, limit: Self.parsingLimit, plusIsSpace: false)
+        encodedFields = Form.split(query, limit: Self.parsingLimit)
+        pairs = encodedFields.map { Form.decode(field: $0, plusIsSpace: false) }
     }
 
     /// Parses a JSON object with an optional byte order mark, or returns nil for anything else.

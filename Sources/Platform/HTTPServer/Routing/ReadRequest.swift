@@ -2,7 +2,7 @@ package import HTTPTypes
 package import HummingbirdCore
 package import KeeperConfiguration
 
-/// A request for a token or a ticket, received by either the router or the `ReadHandler`.
+/// A request for a token or a ticket, received by either the router or the `ReadResponder`.
 package struct ReadRequest {
     package let method: HTTPRequest.Method
     /// The route's canonical path.

@@ -3,19 +3,19 @@ import FoundationEssentials
 import HTTPTypes
 import KeeperConfiguration
 import Localization
+import NIOCore
 import NIOHTTP1
 
 /// The fast path for reads.
 ///
 /// It bypasses the router but uses the same `Gatekeeper`. It handles only the common forms of a read. The router
 /// handles the others, such as HEAD, extra slashes, a chunked body or a request from a browser.
-struct ReadResponder: Sendable {
+final class ReadResponder: Sendable {
     /// A read whose head has arrived.
     ///
     /// This is a class to avoid copies while the body is being received.
     final class PendingRead {
         let request: CheckedHead
-        var body: [UInt8] = []
         fileprivate let route: Route
         fileprivate let query: ArraySlice<UInt8>
 
@@ -54,14 +54,14 @@ struct ReadResponder: Sendable {
     }
 
     /// Returns the response, or nil if the request cannot be served from memory after all.
-    func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
+    func respond(to read: PendingRead, body: ByteBuffer?, on connection: Connection) -> JSONResponse? {
         let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory)
         requester.attribution.record(route: read.route)
         var request = ReadRequest(
             method: read.request.head.method == .POST ? .post : .get,
             path: read.route.path,
             query: RequestParameters(query: read.query),
-            body: read.body,
+            body: body.map { Array(buffer: $0) } ?? [],
             requester: requester
         )
         let ended = EndedRequest(

@@ -101,13 +101,14 @@ package final class Directory: Sendable {
     /// Returns the app with this id if the client may use it, or the client's only app if `id` is nil.
     package func app(id: String?, for client: Client) throws(AppRejection) -> App {
         guard let id = id ?? onlyApp(of: client)?.rawValue else { throw .ambiguous }
-        let candidates = app(id: id).map { [$0] } ?? []
-        return try app(among: candidates, for: client)
+        if let app = app(id: id), client.mayUse(app.id) { return app }
+        throw client.apps == nil ? .notFound : .notAllowed
     }
 
     /// Returns the only candidate that the client may use.
     ///
-    /// Every key or pass that reads a credential or sends a call goes through this check. There are two exceptions:
+    /// Every key or pass that reads a credential or sends a call goes through this check or the one above.
+    /// There are two exceptions:
     /// `observe` sees every app regardless of the client's `apps`, and a ticket read that uses the app's real token has
     /// no client.
     package func app(among candidates: [App], for client: Client) throws(AppRejection) -> App {

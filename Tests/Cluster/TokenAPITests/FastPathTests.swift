@@ -7,7 +7,7 @@ import TokenAPI
 @testable import ServerFixtures
 
 /// Checks that reads get the same response whether they are served on the event loop or by the router.
-@Suite struct ReadHandlerTests {
+@Suite struct FastPathTests {
     private static let clients = [
         TestConfiguration.client("bot", "apps: [wx1], can: [call]"),
         TestConfiguration.client("near", "apps: [wx1], from: [10.1.0.0/16]"),
@@ -92,6 +92,18 @@ import TokenAPI
             for route in node.server.http.routes where route.read != nil {
                 #expect(Self.successes.map(path).contains(route.path), "\(route.path)")
                 #expect(Self.failures.map(path).contains(route.path), "\(route.path)")
+            }
+        }
+    }
+
+    @Test func `a new token is served at once, however many there are in a second`() async throws {
+        try await TestServer.with { node in
+            let connection = try await node.connect()
+            for number in 1...20 {
+                node.fake.setToken("token\(number)", of: "wx1")
+                #expect(
+                    try await connection.send(http("GET /token", key: "shop-key"))["access_token"] == "token\(number)"
+                )
             }
         }
     }
