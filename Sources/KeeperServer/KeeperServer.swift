@@ -25,6 +25,7 @@ package struct KeeperServer: Sendable {
     package let callbacks: CallbackService
 
     let resources: ServerResources
+
     /// Prepares the server and the features.
     ///
     /// Nothing starts until you run each component.

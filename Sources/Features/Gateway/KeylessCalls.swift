@@ -18,6 +18,7 @@ struct KeylessCalls: Sendable {
     // Anyone can make us search these parameters for keys, so they are limited. Real calls have about five.
     private static let maxParameters = 16
     private static let maxParameterBytes = 1024
+
     let upstream: Upstream
     let slots: Slots
     let log: RequestLog

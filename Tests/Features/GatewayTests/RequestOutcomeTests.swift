@@ -1,13 +1,15 @@
 import Basics
-import Gateway
+import KeeperConfiguration
 import Localization
 import NIOCore
+import Storage
 import TestSupport
 import Testing
 import WeChatSimulator
 
 @testable import Alarms
 @testable import CallLog
+@testable import Gateway
 @testable import HTTPServer
 @testable import KeeperServer
 @testable import ServerFixtures
@@ -42,6 +44,21 @@ import WeChatSimulator
 
             #expect(node.failures.keys.map(\.program) == [program])
             #expect(node.failures.values.map(\.code) == [code])
+        }
+    }
+
+    @Test func `an expired pass counts among its client's other calls`() async throws {
+        try await TestServer.with(TestConfiguration.standard + Self.clients) { node in
+            let directory = node.fake.directory.value
+            let pass = PassIssuer.sign(
+                Pass(app: "wx1", client: "bot", expiry: 1),
+                clientKey: try #require(directory.holder(ofKey: "bot-key")).key,
+                app: directory.app(id: "wx1"),
+                with: node.fake.keyring.derived(for: PassIssuer.purpose)
+            )
+            _ = try await node.get("/cgi-bin/echo?access_token=\(pass)")
+
+            #expect(node.failures.keys.map(\.program) == [.client(id: "bot")])
         }
     }
 

@@ -37,7 +37,7 @@ import Testing
         mutating func alarms() throws -> [Alarm] {
             let earlier = reports
             for node in tables.indices {
-                tables[node].follow(earlier, failing: detector.failing)
+                tables[node].follow(earlier, failing: detector.failing, at: now)
             }
             let named = reports.enumerated().map { (NodeName("n\($0)"), $1) }
             let directory = Directory(try makeConfiguration(""))
@@ -146,13 +146,22 @@ import Testing
     }
 
     @Test(arguments: [600, 3600, 86_400])
-    mutating func `a job that always fails shows at its third run, and stays`(interval: Int) throws {
+    mutating func `a job that always fails shows from its third run until it succeeds`(interval: Int) throws {
         cluster.run(for: 2 * interval, every: interval) { _ in [failed()] }
         cluster.run(for: 5) { _ in [failed()] }
         #expect(try cluster.alarms().count == 1)
 
         cluster.run(for: 600, every: 600) { _ in [] }
         #expect(try cluster.alarms().count == 1)
+
+        cluster.run(for: 5) { _ in [served()] }
+        #expect(try cluster.alarms().isEmpty)
+    }
+
+    @Test mutating func `a typo every few hours raises no alarm`() throws {
+        cluster.run(for: 5 * 7000, every: 7000) { _ in [failed(.other, app: nil)] }
+
+        #expect(try cluster.alarms().isEmpty)
     }
 
     @Test(arguments: [10, 120])

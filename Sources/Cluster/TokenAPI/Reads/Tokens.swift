@@ -20,6 +20,7 @@ package final class Tokens: Sendable {
 
     package let node: any NodeAPI
     private let logger: Logger
+
     package init(node: any NodeAPI, logger: Logger) {
         self.node = node
         self.logger = logger

@@ -32,6 +32,7 @@ package final class TrafficRecorder: Sendable {
     /// How often a key's use from the same address is written.
     private static let keyUseInterval = Duration.seconds(10)
     private static let maxKeyOrigins = 5000
+
     /// The maximum number of distinct rows to buffer, far more than a node normally sees in a second.
     ///
     /// Further requests are counted in their client's overflow row.

@@ -100,9 +100,14 @@ package final class CallbackReceiver: Sendable {
         let app = requester.directory.app(id: appid)
         guard let app, let verifier = CallbackVerifier(for: app) else {
             try await requireCompleteDirectory(for: requester)
-            // WeChat keeps sending pushes for an app that was removed.
+            // WeChat keeps sending pushes for an app that was removed, but anyone can make up an appid.
             let isSigned = query["signature"] != nil || query["msg_signature"] != nil
-            return rejectPush(request, because: isSigned ? .unknownApp : .malformed, app: app, from: requester)
+            let response = rejectPush(request, because: .unknownApp, app: app, from: requester)
+            let isPlausible = app != nil || requester.address.isPrivate
+            if !isSigned || !isPlausible {
+                requester.attribution.update { $0.series = nil }
+            }
+            return response
         }
         attribute(requester, to: app, isVerified: false)
         let now = Date.now.unixSeconds
@@ -161,9 +166,12 @@ package final class CallbackReceiver: Sendable {
         case .reusedSignature:
             return rejectPush(request, because: .reusedSignature, app: push.app, from: requester)
         case .diskFailed where canBeRetriedElsewhere(request):
+            requester.attribution.update { $0.series = nil }
             requester.connection.abort()
             throw APIError(.serviceUnavailable, .callbackGotNoReply)
         case .diskFailed, .unanswered:
+            // The disk and the subscriber have alarms of their own.
+            requester.attribution.update { $0.series = nil }
             try? await Task.sleep(until: start + Self.errorDelay)
             throw APIError(.serviceUnavailable, .callbackGotNoReply)
         }

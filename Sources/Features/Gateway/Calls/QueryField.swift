@@ -75,7 +75,7 @@ struct QueryField {
         let words = bytes.split { !isInWord($0) }
         // A user-chosen key may contain punctuation, as in `Bearer a+key/`.
         let phrases = bytes.split(maxSplits: maxPhrases) { " \"'&;".utf8.contains($0) }
-        // Only a key that is configured by its hash can be shorter. We look for it in the likeliest place.
+        // A key that is configured by its hash may be shorter. We find it only at the end, as in `Bearer KEY`.
         let longParts = (words + phrases.dropLast()).filter { $0.count >= Client.minKeyBytes }
         return [text.trimmed] + (longParts + phrases.suffix(1)).map { String(utf8: $0) }
     }

@@ -27,7 +27,8 @@ extension RequestRecord {
 
     /// Decides whether WeChat's response counts as a failure.
     mutating func classifyResponse(in directory: Directory) {
-        guard error == nil, let entry = CallRecord(self), entry.hasFailed else { return }
+        let isPlainSuccess = call?.errcode == 0 && call?.status == 200
+        guard error == nil, !isPlainSuccess, let entry = CallRecord(self) else { return }
 
         switch CallCategory(of: entry, isWeCom: directory.app(id: entry.app)?.tokenType == .wecom) {
         case .success, .userError:

@@ -27,13 +27,13 @@ package struct CallerAuthenticator: Sendable {
     /// Identifies the client by the key or pass that it sent in place of a token.
     package func caller(presenting credential: String, from requester: Requester) throws(APIError) -> Caller {
         let directory = requester.directory
-        let pass = Pass(unverified: credential)
-        if pass == nil, let holder = requester.holder(ofKey: credential) {
+        let claims = Pass(unverified: credential)
+        if claims == nil, let holder = requester.holder(ofKey: credential) {
             try requester.accept(as: holder)
             return Caller(client: holder.client)
         }
         if credential.utf8.starts(with: Pass.prefix.utf8) {
-            let (pass, holder) = try passes.verify(credential, claiming: pass, from: requester)
+            let (pass, holder) = try passes.verify(credential, claiming: claims, from: requester)
             try requester.accept(as: holder)
             let app = try directory.app(id: pass.app, calledBy: holder.client)
             requester.attribution.record(app: app)

@@ -21,15 +21,15 @@ struct FailingSeries {
         in rows: [NodeName: OutcomeRow],
         previous: FailingSeries?
     ) -> FailingSeries? {
-        let fresh = find(series, in: rows, failingOver: shareToRaise)
+        let fresh = findInClusterOrOnNode(series, in: rows, failingOver: shareToRaise)
         guard let previous else { return fresh }
 
-        var ongoing = fresh ?? find(series, in: rows, failingOver: shareToKeep)
+        var ongoing = fresh ?? findInClusterOrOnNode(series, in: rows, failingOver: shareToKeep)
         ongoing?.isDueForWebhook = previous.isDueForWebhook || fresh?.isDueForWebhook == true
         return ongoing
     }
 
-    private static func find(
+    private static func findInClusterOrOnNode(
         _ series: OutcomeSeries,
         in rows: [NodeName: OutcomeRow],
         failingOver share: Double
@@ -50,7 +50,7 @@ struct FailingSeries {
     }
 
     private init?(_ series: OutcomeSeries, in rows: [OutcomeRow], failingOver share: Double) {
-        let slices = rows.flatMap(\.slices)
+        let slices = rows.flatMap { $0.slices(since: .origin - series.memory) }
         guard let streak = FailureStreak(in: slices, failingOver: share, for: .console) else { return nil }
         let start = streak.period.lowerBound
         let worstRow = rows.max { $0.slices(since: start).failed < $1.slices(since: start).failed }

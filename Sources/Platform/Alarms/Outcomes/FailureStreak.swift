@@ -17,14 +17,14 @@ struct FailureStreak {
 
     /// The times in the slices are relative to the present.
     private static let now = Instant.origin
-    /// Long enough for three runs of a daily job.
-    private static let maxAge = Duration.seconds(50 * 3600)
     /// A program has gone away once it has not failed for twice its longest pause, within these limits.
     private static let minSilence = Duration.seconds(30)
     private static let maxSilence = Duration.seconds(2 * 3600)
     /// A program has recovered after this long without failing, if enough requests were served since.
     private static let recoveryTime = Duration.seconds(10)
     private static let recoveryCount = 3
+    /// After this long, one served request is enough, because a job may send no more than that.
+    private static let jobRecoveryTime = Duration.seconds(300)
 
     /// From the first failure to the last.
     let period: ClosedRange<Instant>
@@ -48,7 +48,8 @@ struct FailureStreak {
         let servedSince = slices.filter { $0.end > period.upperBound }.served
         let servedDuring = served - servedSince
         let silence = Self.now - period.upperBound
-        let hasRecovered = silence >= Self.recoveryTime && servedSince >= servedDuring + Self.recoveryCount
+        let neededCount = silence >= Self.jobRecoveryTime ? 1 : Self.recoveryCount
+        let hasRecovered = silence >= Self.recoveryTime && servedSince >= servedDuring + neededCount
         let allowedSilence = min(max(longestPause * 2, Self.minSilence), Self.maxSilence)
         guard !hasRecovered, silence <= allowedSilence else { return nil }
     }
@@ -58,7 +59,7 @@ struct FailureStreak {
         of failing: [OutcomeRow.Slice],
         reaching threshold: Threshold
     ) -> (period: ClosedRange<Instant>, longestPause: Duration)? {
-        let newestFirst = failing.filter { now - $0.end < maxAge }.sorted { $0.end > $1.end }
+        let newestFirst = failing.sorted { $0.end > $1.end }
         guard let end = newestFirst.first?.end else { return nil }
 
         var start = end

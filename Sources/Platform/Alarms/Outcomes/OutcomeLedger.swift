@@ -21,9 +21,9 @@ package final class OutcomeLedger: Sendable {
         table.withLock { $0.addFailure(failure, to: series, after: wait, at: now) }
     }
 
-    /// Makes later reports cover the other nodes' suspects, and the series that have an alarm.
+    /// Drops old rows, and makes later reports cover the other nodes' suspects, and the series that have an alarm.
     package func follow(_ peers: [OutcomeReport], failing: Set<OutcomeSeries>) {
-        table.withLock { $0.follow(peers, failing: failing) }
+        table.withLock { $0.follow(peers, failing: failing, at: now) }
     }
 
     /// This node's outcomes for the series that need a check.

@@ -4,7 +4,7 @@ package struct OutcomeSeries: Hashable, Codable, Sendable {
     package enum Program: Hashable, Codable, Sendable {
         case client(id: String)
         case subscriber(id: String)
-        /// The sender of a push. It is verified if the push has a valid signature and is not a replay.
+        /// The sender of a push. It is verified if the push has a valid, recent signature.
         case weChat(isVerified: Bool)
         /// It makes requests that need no key: certain gateway calls, or ticket reads with the app's token.
         case keyless(address: String)
@@ -50,6 +50,15 @@ package struct OutcomeSeries: Hashable, Codable, Sendable {
         }
     }
 
+    /// How long a failure counts: enough for three runs of a daily job.
+    ///
+    /// If no success can ever offset it, only for those of an hourly job, so that occasional typos do not add up.
+    var memory: Duration {
+        let hourly = Duration.seconds(3.5 * 3600)
+        if case .unauthenticated = program { return hourly }
+        return kind == .other || app == Self.unknownApp ? hourly : .seconds(50 * 3600)
+    }
+
     /// The series for this program's requests that fail before their app or signature has been checked.
     ///
     /// Served requests count there too. Otherwise it would have only failures, however rare they are.
@@ -61,8 +70,8 @@ package struct OutcomeSeries: Hashable, Codable, Sendable {
         }
     }
 
-    /// Series with equal values share their space in the `OutcomeTable`, so a flood displaces only its own sort.
-    var share: OutcomeSeries {
+    /// Groups series in the `OutcomeTable`, where a flood evicts only series of the same pool.
+    var pool: OutcomeSeries {
         switch program {
         case .client, .subscriber, .weChat: OutcomeSeries(of: kind, by: program)
         case .keyless: OutcomeSeries(of: kind, by: .keyless(address: ""))
@@ -77,7 +86,8 @@ package struct OutcomeSeries: Hashable, Codable, Sendable {
             switch program {
             case .client(let id), .subscriber(let id): id
             case .weChat(let isVerified): isVerified ? "verified" : "unverified"
-            case .keyless(let address), .rejectedKey(let address, _), .unauthenticated(let address): address
+            case .keyless(let address), .unauthenticated(let address): address
+            case .rejectedKey(let address, let hash): "\(address) \(hash)"
             }
         return [sender, kind.rawValue, app].compactMap(\.self).joined(separator: " ")
     }

@@ -5,7 +5,7 @@ import Localization
 /// One node's latest outcomes, for a bounded number of series.
 struct OutcomeTable {
     static let maxRows = 2000
-    /// Beyond this many rows, a series gets one only when a request fails.
+    /// Beyond this many rows, a series gets one only when it fails on some node.
     private static let maxRowsForServed = 1000
     private static let rowsAfterEviction = 1500
     /// Limits the work of a check.
@@ -16,11 +16,14 @@ struct OutcomeTable {
     private static let suspicionTime = Duration.seconds(30)
     /// Series with this many failing slices rank equally, so that their order is stable.
     private static let maxScore = 4
+
     private(set) var rows: [OutcomeSeries: OutcomeRow] = [:]
     private var failing: Set<OutcomeSeries> = []
     private var suspectedElsewhere: Set<OutcomeSeries> = []
+
     mutating func addServed(_ count: Int, to series: OutcomeSeries, at now: Instant) {
-        if rows.count < Self.maxRowsForServed || rows[series] != nil {
+        let limit = suspectedElsewhere.contains(series) ? Self.maxRows : Self.maxRowsForServed
+        if rows.count < limit || rows[series] != nil {
             rows[series, default: OutcomeRow()].addServed(count, at: now)
         }
         if let unchecked = series.unchecked {
@@ -37,9 +40,12 @@ struct OutcomeTable {
     }
 
     /// See `OutcomeLedger.follow`.
-    mutating func follow(_ peers: [OutcomeReport], failing: Set<OutcomeSeries>) {
+    mutating func follow(_ peers: [OutcomeReport], failing: Set<OutcomeSeries>, at now: Instant) {
         self.failing = failing
         suspectedElsewhere = Set(peers.flatMap(\.suspects))
+        for (series, row) in rows where row.slices(since: now - series.memory).isEmpty {
+            rows[series] = nil
+        }
     }
 
     func report(at now: Instant) -> OutcomeReport {
@@ -53,7 +59,7 @@ struct OutcomeTable {
         return report
     }
 
-    /// Takes one series from each `share` in turn, starting with those that have failed most steadily of late.
+    /// Takes one series from each `pool` in turn, starting with those that have failed most steadily of late.
     private static func byPriority(_ rows: [OutcomeSeries: OutcomeRow], at now: Instant) -> [OutcomeSeries] {
         let start = now - FailureStreak.Threshold.webhook.duration
         let ranked = rows.map { series, row in
@@ -61,7 +67,7 @@ struct OutcomeTable {
             return (series: series, rank: (-score, series.name))
         }
         let worstFirst = ranked.sorted { $0.rank < $1.rank }.map(\.series)
-        let turns = worstFirst.grouped(by: \.share).flatMap { $0.enumerated() }
+        let turns = worstFirst.grouped(by: \.pool).flatMap { $0.enumerated() }
         return turns.sorted { $0.offset < $1.offset }.map(\.element)
     }
 }

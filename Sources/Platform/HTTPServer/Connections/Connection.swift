@@ -35,6 +35,7 @@ package final class Connection: Sendable {
     private let evictionState = Mutex(EvictionState.evictable)
     private let isInputClosed = Atomic(false)
     private let hasStoppedWaiting = Atomic(false)
+
     package init(_ channel: any Channel) {
         self.channel = channel
         peerAddress = channel.remoteAddress?.ipAddress.flatMap { IPAddress($0) } ?? .unspecified

@@ -65,6 +65,7 @@ struct ConnectionState {
     private static let quiescingGrace = TimeAmount.seconds(1)
     /// A caller that closes its side sooner after its request is half-closing, or never wanted the response.
     private static let minTimeout = TimeAmount.milliseconds(250)
+
     private(set) var phase: Phase
     /// When the phase began or last made progress.
     private var since: NIODeadline
@@ -220,6 +221,7 @@ struct ConnectionState {
 
     /// Whether the connection will close after the current response.
     var isLastResponse: Bool { exchange.ending != .keepAlive }
+
     mutating func writabilityChanged(to isWritable: Bool, at now: NIODeadline) {
         self.isWritable = isWritable
         since = now

@@ -154,6 +154,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         deliverPendingBody(context)
         context.fireChannelRead(wrapInboundOut(.end(nil)))
     }
+
     private func sendContinue(_ context: ChannelHandlerContext) {
         guard state.sendContinue() else { return }
         let head = HTTPResponseHead(version: .http1_1, status: .continue)

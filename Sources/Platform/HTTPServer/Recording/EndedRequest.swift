@@ -11,6 +11,8 @@ import Synchronization
 struct EndedRequest {
     /// Generated keys and passes start with these.
     private static let ownPrefixes = ["wxk_", "wxp_"]
+    /// WeChat's tokens have more than a hundred characters.
+    private static let minTokenBytes = 100
     /// Enough to tell a few programs apart, and too little to confirm a guess at their keys.
     private static let hashBytes = 3
 
@@ -24,7 +26,7 @@ struct EndedRequest {
     /// Returns the final record.
     ///
     /// - Parameter error: What the handler threw. A more specific error that it has recorded takes precedence.
-    func record(error: Message? = nil) -> RequestRecord {
+    func finalRecord(error: Message? = nil) -> RequestRecord {
         var record = requester.attribution.details
         record.address = requester.address
         record.error = record.error ?? error
@@ -77,26 +79,34 @@ struct EndedRequest {
         let holder = key.flatMap(directory.holder(ofKey:))?.client
         if let holder, holder.mayConnect(from: record.address) { return .client(id: holder.id) }
 
+        // A program may use its pass until that expires. From the internet, an old pass could be anyone's.
+        let passOwner = record.client.flatMap(directory.client(id:))
+        if let passOwner, passOwner.mayConnect(from: record.address), isPrivate { return .client(id: passOwner.id) }
+
         let owner = record.client ?? holder?.id ?? formerOwner
         if owner == nil, record.kind == .other { return nil }
 
         let address = record.address.description
-        let isPrivate = requester.hasOnlyPrivateHops && forwarded != Requester.lostOriginMark
-        let plausibleKey = key.flatMap { isPlausible($0, in: record) ? $0 : nil }
-        guard let identity = owner ?? plausibleKey else {
+        guard let identity = owner ?? key.flatMap({ identity(ofUnknownKey: $0, in: record) }) else {
             return isPrivate ? .unauthenticated(address: address) : nil
         }
         guard isPrivate else { return .unauthenticated(address: address) }
         return .rejectedKey(address: address, hash: Crypto.sha256(identity.utf8).prefix(Self.hashBytes).hex)
     }
 
-    /// Whether the text looks like one of our keys or passes, or like a secret for one of our apps.
-    private func isPlausible(_ key: String, in record: RequestRecord) -> Bool {
-        guard key.utf8.count >= Client.minKeyBytes else { return false }
+    private var isPrivate: Bool { requester.hasOnlyPrivateHops && forwarded != Requester.lostOriginMark }
+
+    /// Returns what a misconfigured program would keep sending, or nil if the key is probably not meant for us.
+    private func identity(ofUnknownKey key: String, in record: RequestRecord) -> String? {
+        guard key.utf8.count >= Client.minKeyBytes else { return nil }
         let hasOwnPrefix = Self.ownPrefixes.contains { key.utf8.starts(with: $0.utf8) }
+        // A program that sends WeChat's own tokens to the gateway fetches another after each rejection.
+        if record.kind == .call, !hasOwnPrefix, key.utf8.count >= Self.minTokenBytes { return "token" }
+
         let namesOwnApp = app(of: record).flatMap(directory.app(id:)) != nil
         let namesOwnCorporation = query["corpid"].map(directory.apps(ofCorporation:))?.isEmpty == false
-        return hasOwnPrefix || namesOwnApp || namesOwnCorporation
+        let isPlausible = hasOwnPrefix || namesOwnApp || namesOwnCorporation
+        return isPlausible ? key : nil
     }
 }
 
@@ -109,6 +119,9 @@ extension RequestRecord {
         }
     }
 
-    /// Whether this is a keyless call, or a ticket read that was authorized by the app's token.
-    fileprivate var needsNoKey: Bool { client?.isEmpty ?? (app != nil) }
+    fileprivate var needsNoKey: Bool {
+        let isKeylessCall = client == ""
+        let isAuthorizedByToken = client == nil && app != nil
+        return isKeylessCall || isAuthorizedByToken
+    }
 }

@@ -21,7 +21,7 @@ package final class RequestRecorder: Sendable {
     }
 
     private static let period = Duration.milliseconds(200)
-    /// The request that fills a batch processes it, so memory is bounded and no record is dropped.
+    /// A request that finds the batch full processes it, so memory is bounded and no record is dropped.
     static let maxBatchSize = 2000
     /// Further clients are counted as `other`.
     private static let maxCounters = 2000
@@ -39,7 +39,7 @@ package final class RequestRecorder: Sendable {
     func add(_ record: RequestRecord) {
         let isFull = pending.withLock { batch in
             batch.add(record)
-            return batch.entries.count == Self.maxBatchSize
+            return batch.entries.count >= Self.maxBatchSize
         }
         if isFull {
             flush()

@@ -20,6 +20,7 @@ package struct RequestParameters: Sendable {
     package private(set) var pairs: [(name: String, value: String)] = []
     /// Each of the `pairs` as it was sent, if they come from a query alone.
     package private(set) var encodedFields: [ArraySlice<UInt8>] = []
+
     package init() {}
 
     /// Parses a query, leaving `+` unchanged.

@@ -80,10 +80,10 @@ final class ReadResponder: Sendable {
                 query: request.query
             )
             guard let response = try read.route.read?(request) else { return nil }
-            recorder.add(ended.record())
+            recorder.add(ended.finalRecord())
             return response
         } catch {
-            recorder.add(ended.record(error: error.message))
+            recorder.add(ended.finalRecord(error: error.message))
             log.record(error, from: requester.address)
             let language = Language(tag: read.request.head.headers.first(name: "Accept-Language"))
             return JSONResponse(read.route.formatError(error), in: language)

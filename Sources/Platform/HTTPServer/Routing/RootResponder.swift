@@ -46,21 +46,21 @@ struct RootResponder: Sendable {
             let response = try await router.respond(to: request, context: RouteContext(source: source))
             // A subscriber may end a long poll whenever it likes.
             let isTooLate = connection.hasGivenUp && requester.attribution.details.kind != .pull
-            recorder.add(ended.record(error: isTooLate ? .callerLeft : nil))
+            recorder.add(ended.finalRecord(error: isTooLate ? .callerLeft : nil))
             return response
         } catch let failure as APIError {
-            recorder.add(ended.record(error: failure.message))
+            recorder.add(ended.finalRecord(error: failure.message))
             log.record(failure, from: requester.address)
             return Response(failure, to: request)
         } catch {
             // Handlers also fail when the caller has disconnected. That is not a server error, and needs no response.
             guard channel.isActive else {
-                recorder.add(ended.record(error: .callerLeft))
+                recorder.add(ended.finalRecord(error: .callerLeft))
                 throw error
             }
             let message = Message.internalError(error)
             log.warn(message)
-            recorder.add(ended.record(error: message))
+            recorder.add(ended.finalRecord(error: message))
             return Response(APIError(.internalServerError, message), to: request)
         }
     }

@@ -81,7 +81,7 @@ package struct Route: Sendable {
         return route
     }
 
-    /// Returns a route whose outcomes are counted, although its audience is usually a person rather than a program.
+    /// Returns a route whose requests are counted, although its audience implies no `kind`.
     package func counted(as kind: OutcomeSeries.Kind) -> Route {
         var route = self
         route.outcomeKind = kind

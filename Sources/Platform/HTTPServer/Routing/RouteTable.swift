@@ -9,6 +9,7 @@ package struct RouteTable: Sendable {
     let routes: [Route]
     let fallback: Fallback
     let gatekeeper: Gatekeeper
+
     /// Whether a request's target matches a route, ignoring extra slashes.
     ///
     /// A route with a `{name}` parameter matches any path with the same first segment.

@@ -3,8 +3,6 @@ import Basics
 /// Reads secrets, which are written as `{ file: … }`, `{ env: … }` or `{ value: … }` and never appear in messages.
 extension ConfigNode {
     /// A shorter secret could be brute-forced offline, for example from one message between two nodes.
-    ///
-    /// The gateway's `QueryField.minKeyBytes` must not exceed this, or short keys could be forwarded to WeChat.
     static let minSecretLength = Client.minKeyBytes
     private static let maxSecretLength = 512
     private static let maxSecretFileBytes = 4096

@@ -41,6 +41,7 @@ package struct Client: Sendable, Equatable {
 
     /// The shortest key that the configuration accepts, unless it is given as a hash.
     package static let minKeyBytes = 16
+
     /// The id of the client that `WXKEEPER_CLIENT_KEY` is for.
     static let defaultID = "default"
     /// The id of the client that `WXKEEPER_ADMIN_KEY` is for.
