@@ -17,8 +17,6 @@ import WeChatAPI
 /// `WeChatPath` decides what a call needs: the app's token (`TokenCalls`), its AppSecret (`Logins`) or nothing
 /// (`KeylessCalls`). The gateway shares no threads, connections or limits with token fetches.
 package final class Gateway: Sendable {
-    /// How long shutdown waits after the last call, so that responses in transit can reach their callers.
-    private static let quietTime = Duration.seconds(2)
 
     private let clientSlots: Slots
     /// Separate from `clientSlots`, so that keyless calls cannot starve clients.
@@ -109,21 +107,6 @@ package final class Gateway: Sendable {
             }
         }
         return response
-    }
-
-    /// Waits for in-flight calls to finish during shutdown, for at most `gatewayDrain`.
-    ///
-    /// That is long enough for an unanswered call to time out. The limit stops slow callers from keeping the process
-    /// alive.
-    package func waitForCalls() async throws {
-        let deadline = ContinuousClock.now + directory.value.configuration.wechat.gatewayDrain
-        var lastCall = ContinuousClock.now
-        while .now < min(lastCall + Self.quietTime, deadline) {
-            try await Task.sleep(for: .milliseconds(100))
-            if callsInFlight > 0 {
-                lastCall = .now
-            }
-        }
     }
 
     private func dispatch(

@@ -101,6 +101,12 @@ package final class NodeServer: Sendable {
         try publicPort?.tls?.renew(identity)
     }
 
+    /// Closes the connections that neither belong to a client nor carry an accepted call or push.
+    package func closeUnauthenticatedConnections() {
+        mainPort.root.connections.closeUnauthenticated()
+        publicPort?.root.connections.closeUnauthenticated()
+    }
+
     /// Serves requests until the task is canceled or a graceful shutdown completes.
     ///
     /// `onListening` is called with the port number once `node.listen` is bound.

@@ -163,6 +163,26 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
+    @Test func aStoppingNodeWaitsForTheReply() async throws {
+        let isAsked = Atomic(false)
+        try await CallbackFixture.with("replies: only") { message in
+            isAsked.store(true, ordering: .relaxed)
+            try? await Task.sleep(for: .seconds(4))
+            return await SimulatedSubscriber.echo(message)
+        } _: { fixture in
+            let options = SimulatedPusher.Options {
+                $0.attempts = 1
+                $0.timeout = .seconds(30)
+            }
+            async let response = fixture.push(hello, options)
+            try await eventually("the subscriber has the push") { isAsked.load(ordering: .relaxed) }
+
+            try await fixture.cluster.nodes[0].stop()
+
+            guard case .reply = try await response else { throw LabError("no reply") }
+        }
+    }
+
     @Test func withRepliesOnlyTheSubscriberHandlesEveryRetryFromWeChat() async throws {
         let attempts = Mutex(0)
         try await CallbackFixture.with("replies: only") { message in

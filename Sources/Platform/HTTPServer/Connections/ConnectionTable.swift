@@ -56,6 +56,13 @@ final class ConnectionTable: Sendable {
         }
     }
 
+    func closeUnauthenticated() {
+        for connection in connections.withLock({ $0.values }) where connection.usage.client == nil {
+            guard connection.markForEviction() else { continue }
+            connection.channel.close(promise: nil)
+        }
+    }
+
     /// Frees a sixteenth of the table at once, so that a flood of new connections rarely triggers a sort.
     private func makeRoom(in connections: inout [ObjectIdentifier: Connection]) -> [Connection] {
         let goal = limit * 15 / 16

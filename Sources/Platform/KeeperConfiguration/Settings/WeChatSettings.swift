@@ -19,7 +19,7 @@ package struct WeChatSettings: Sendable, Equatable {
     /// The timeout for our own token fetches is `wechat.timeout`, which belongs to the `Schedule`.
     package var gatewayTimeout: Duration
 
-    /// How long a stopping node waits for gateway calls.
+    /// How long a stopping node waits for requests in progress, of which gateway calls take the longest.
     ///
     /// This is long enough for a call that was just sent to get a response or a 504.
     package var gatewayDrain: Duration {

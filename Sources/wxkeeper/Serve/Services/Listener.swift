@@ -1,5 +1,5 @@
-import Gateway
 import HTTPServer
+import KeeperConfiguration
 import KeeperNode
 import KeeperServer
 import ServiceLifecycle
@@ -10,6 +10,10 @@ import ServiceLifecycle
 struct Listener: Service {
     /// If Redis is unavailable, the node starts listening after this long anyway, so that it can report the problem.
     private static let firstReadTimeout = Duration.seconds(2)
+    /// How long a request has to prove who sent it, once the port has closed.
+    ///
+    /// By then WeChat has given up on a push. Without this limit, anyone could prolong a restart with a slow request.
+    private static let authenticationTimeout = Duration.seconds(6)
 
     let node: NodeService
     let server: KeeperServer
@@ -35,7 +39,7 @@ struct Listener: Service {
         }
     }
 
-    /// Runs the server and cancels it when the grace period ends, so that slow clients cannot delay shutdown.
+    /// Runs the server, which returns after its last response, and cancels it if the grace period ends first.
     private func serve() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
@@ -43,7 +47,10 @@ struct Listener: Service {
             }
             group.addTask {
                 try await gracefulShutdown()
-                try await server.gateway.waitForCalls()
+                let deadline = ContinuousClock.now + node.directory.value.configuration.wechat.gatewayDrain
+                try await Task.sleep(for: Self.authenticationTimeout)
+                server.http.closeUnauthenticatedConnections()
+                try await Task.sleep(until: deadline)
             }
             defer { group.cancelAll() }
             try await group.next()

@@ -1,4 +1,5 @@
 import Gateway
+import HTTPServer
 import KeeperCore
 import NIOCore
 import ServiceLifecycle
@@ -62,7 +63,7 @@ import Testing
         }
     }
 
-    @Test func `a call that is still uploading survives eviction and delays shutdown`() async throws {
+    @Test func `a call that is still uploading survives eviction and shutdown`() async throws {
         let response = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"
         try await TestServer.withStalledWeChat(sending: response, limits: .connections(4)) { node in
             let call = try await node.connect()
@@ -71,14 +72,10 @@ import Testing
             let flood = try await node.connect(times: 10)
             try await eventually("the flood is evicted") { flood.count(where: \.isOpen) < 4 }
 
-            let callsLeftAtShutdown = Task {
-                try await node.server.gateway.waitForCalls()
-                return node.server.gateway.callsInFlight
-            }
-            // With no calls in flight, shutdown would finish in two seconds.
-            try await Task.sleep(for: .seconds(2.5))
+            node.server.http.closeUnauthenticatedConnections()
+            try await eventually("the flood is closed") { !flood.contains(where: \.isOpen) }
+            await node.services.triggerGracefulShutdown()
             #expect(try await call.send("{}").body == "{}")
-            #expect(try await callsLeftAtShutdown.value == 0)
         }
     }
 }
