@@ -39,6 +39,13 @@ static inline long ccurl_status(CURL *handle) {
     return status;
 }
 
+/// The status of the proxy's response to CONNECT, or 0 if there was none.
+static inline long ccurl_tunnel_status(CURL *handle) {
+    long status = 0;
+    curl_easy_getinfo(handle, CURLINFO_HTTP_CONNECTCODE, &status);
+    return status;
+}
+
 /// The length of the body that libcurl expects, or -1 if the head does not specify it.
 static inline long ccurl_content_length(CURL *handle) {
     curl_off_t length = -1;

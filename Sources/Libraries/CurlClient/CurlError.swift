@@ -2,13 +2,15 @@
 ///
 /// It contains no secrets, so it is safe to log.
 package struct CurlError: Error, Equatable, CustomStringConvertible {
-    package enum Cause: Sendable {
+    package enum Cause: Equatable, Sendable {
         /// The server or proxy host name could not be resolved.
         case name
         /// The host refused the TCP connection, which usually means that nothing is listening on the port.
         case refused
         /// No TCP connection could be made for another reason, such as a missing route or a timeout.
         case connection
+        /// The proxy responded with this status instead of forwarding the request.
+        case proxy(status: Int)
         /// The TLS handshake failed, or the certificate is not trusted.
         case tls
         /// The deadline passed, or the server was silent for longer than the idle timeout.
@@ -28,7 +30,7 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
     package let description: String
     /// Whether the server may have received the request.
     ///
-    /// If this is false, no byte was sent and the request is safe to retry.
+    /// If this is false, no byte reached the server and the request is safe to retry.
     package var wasSent: Bool
     /// Whether the process stalled while sending, so that the request may have been sent after its deadline.
     package var mayHaveBeenSentLate = false
@@ -48,4 +50,12 @@ extension CurlError {
 
     /// Nothing was sent, and libcurl has dropped that connection, so the client retries.
     static let staleConnection = CurlError(.connection, "the server closed the keep-alive connection")
+
+    /// "Proxy Authentication Required".
+    package static let proxyLoginStatus = 407
+
+    static func proxyRejected(status: Int) -> CurlError {
+        let subject = status == proxyLoginStatus ? "login" : "connection"
+        return CurlError(.proxy(status: status), "the proxy rejected the \(subject) (HTTP \(status))")
+    }
 }

@@ -82,6 +82,9 @@ import Glibc
     /// The status code of the latest response, or 0 before its first line.
     var status: Int { unsafe ccurl_status(pointer) }
 
+    /// The status code of the proxy's response to CONNECT, or 0 if there was none.
+    var tunnelStatus: Int { unsafe ccurl_tunnel_status(pointer) }
+
     /// The length of the body that libcurl expects, or nil if the head does not specify it.
     var contentLength: Int? {
         let length = unsafe ccurl_content_length(pointer)

@@ -233,6 +233,8 @@ final class Transfer: @unchecked Sendable {
 
         if let error {
             end(with: error)
+        } else if !wasSent, handle.tunnelStatus >= 300 {
+            end(with: .proxyRejected(status: handle.tunnelStatus))
         } else if code != CURLE_OK {
             end(with: CurlError(cause(of: code), describe(code)))
         } else if .now >= deadline {
@@ -256,7 +258,7 @@ final class Transfer: @unchecked Sendable {
 
         response.isComplete = failure == nil
         error = failure
-        error?.wasSent = wasSent
+        error?.wasSent = wasSent && !isProxyLoginRejected
         error?.mayHaveBeenSentLate = wasSent && !wasSentInTime && .now >= deadline
         resumeWaiter()
     }
@@ -269,6 +271,10 @@ final class Transfer: @unchecked Sendable {
     /// Fills in `response` once its head has ended, or sets `error` if the head is not acceptable.
     private func adoptHead() {
         guard head.hasEnded, !hasHead, error == nil else { return }
+        guard !isProxyLoginRejected else {
+            error = .proxyRejected(status: handle.status)
+            return
+        }
         do {
             response = try head.response(of: handle)
             remainingBytes = response.contentLength
@@ -276,6 +282,11 @@ final class Transfer: @unchecked Sendable {
         } catch {
             self.error = error
         }
+    }
+
+    /// Without TLS there is no tunnel, so the proxy's rejection arrives in place of the server's response.
+    private var isProxyLoginRejected: Bool {
+        request.proxy != nil && !request.url.isTLS && handle.status == CurlError.proxyLoginStatus
     }
 
     private func cause(of code: CURLcode) -> CurlError.Cause {

@@ -8,6 +8,9 @@ extension CurlError {
         if wasSent {
             return FetchFailure(.noResponse(detail: detail), contact: contact)
         }
+        if case .proxy(let status) = cause {
+            return FetchFailure(.proxyRejected(status: status), contact: contact)
+        }
         if cause == .tls {
             return FetchFailure(.tlsFailed(detail: detail), contact: contact)
         }
@@ -17,7 +20,7 @@ extension CurlError {
     /// What the error says about this node's route to WeChat.
     var contact: Contact {
         switch cause {
-        case .name, .refused, .connection, .tls, .deadline, .response: .failed
+        case .name, .refused, .connection, .proxy, .tls, .deadline, .response: .failed
         case .tooLarge: .reached
         case .cancelled, .busy, .request: .untried
         }

@@ -84,7 +84,9 @@ package final class WeChatRoute: Sendable {
                 return (response, stream)
             } catch {
                 let isServerAtFault = error.contact == .failed
-                guard isServerAtFault else { throw error }
+                // The login is the same for every domain, and the proxy may have consumed part of an upload.
+                let isLoginRejected = error.cause == .proxy(status: CurlError.proxyLoginStatus)
+                guard isServerAtFault, !isLoginRejected else { throw error }
                 avoid(server)
 
                 let canTryNext = !error.wasSent && !untried.isEmpty && .now < deadline

@@ -14,6 +14,8 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case rejected(WeChatError)
         /// The response is not WeChat's JSON, or contains no usable credential.
         case unexpectedResponse(status: Int, byteCount: Int)
+        /// `wechat.proxy` did not forward the request.
+        case proxyRejected(status: Int)
 
         // Transport errors. The detail is curl's error message.
 
@@ -85,7 +87,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case .unreachable: .unreachable(detail: nil)
         case .tlsFailed: .tlsFailed(detail: nil)
         case .noResponse: .noResponse(detail: nil)
-        case .lateAnnouncement, .notReplicated, .needsStore, .otherAccount, .appRemoved: reason
+        case .proxyRejected, .lateAnnouncement, .notReplicated, .needsStore, .otherAccount, .appRemoved: reason
         }
     }
 }

@@ -2,7 +2,6 @@ import Alarms
 import Basics
 import KeeperCore
 import Localization
-import WeChatAPI
 
 /// Derives alarms from the view: members that are absent or keep crashing, and this node's broken links.
 ///
@@ -72,7 +71,7 @@ struct MemberAlarms {
         let me = node.me
         var alarms: [Alarm] = []
         if me.faults.contains(.wechat) {
-            alarms.append(Alarm(.nodeCannotReachWeChat(me.name, cause: node.weChatFailure?.message)))
+            alarms.append(Alarm(.nodeCannotReachWeChat(me.name, failure: node.weChatFailure)))
         }
         if me.faults.contains(.address) {
             alarms.append(Alarm(.nodeNotAllowed(me.name, apps: me.rejectedApps)))

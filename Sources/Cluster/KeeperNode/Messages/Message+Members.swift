@@ -1,5 +1,6 @@
 import KeeperCore
 import Localization
+import WeChatAPI
 
 extension Message {
     static func nodeMissing(_ node: MemberStatus, upCount: Int, of total: Int) -> Message {
@@ -32,8 +33,14 @@ extension Message {
         )
     }
 
-    static func nodeCannotReachWeChat(_ node: NodeName, cause: Message?) -> Message {
-        Message(
+    static func nodeCannotReachWeChat(_ node: NodeName, failure: FetchFailure?) -> Message {
+        let cause = failure?.message
+        var advice = Localized(en: "check its DNS, firewall and wechat.proxy", zh: "请检查该节点的 DNS、防火墙和 wechat.proxy")
+        switch failure?.reason {
+        case .proxyRejected, .tlsFailed: advice = cause?.advice ?? advice
+        default: break
+        }
+        return Message(
             code: "node-cannot-reach-wechat",
             severity: .warning,
             summary: Localized(
@@ -41,8 +48,8 @@ extension Message {
                 zh: "节点 \(node) 连不上微信"
             ),
             advice: Localized(
-                en: "check its DNS, firewall and wechat.proxy\(optional: cause, prefix: ". Last error: ")",
-                zh: "请检查该节点的 DNS、防火墙和 wechat.proxy\(optional: cause, prefix: "。最近一次错误：")"
+                en: "\(advice)\(optional: cause, prefix: ". Last error: ")",
+                zh: "\(advice)\(optional: cause, prefix: "。最近一次错误：")"
             )
         )
     }

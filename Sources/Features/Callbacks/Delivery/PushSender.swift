@@ -91,7 +91,7 @@ extension DeliveryFailure {
         self =
             switch error.cause {
             case .name: .hostUnknown
-            case .refused, .connection: .noConnection
+            case .refused, .connection, .proxy: .noConnection
             case .tls: .tls
             case .deadline: error.wasSent ? .timedOut : .noConnection
             case .busy: .busy

@@ -1,3 +1,4 @@
+import CurlClient
 package import KeeperCore
 package import Localization
 import Storage
@@ -30,6 +31,29 @@ extension FetchFailure {
                 advice: Localized(
                     en: "check the app's base-url or wechat.base-url, and whether a proxy is intercepting requests",
                     zh: "请检查应用的 base-url 或 wechat.base-url，并确认请求没有被代理拦截"
+                )
+            )
+        case .proxyRejected(status: CurlError.proxyLoginStatus):
+            Message(
+                code: "proxy-login",
+                severity: .warning,
+                summary: Localized(en: "the proxy rejected the login (HTTP 407)", zh: "代理认证失败（HTTP 407）"),
+                advice: Localized(
+                    en: "check the user name and password in wechat.proxy, and percent-encode any special characters",
+                    zh: "请核对 wechat.proxy 里的用户名和密码，特殊字符需要做 URL 编码"
+                )
+            )
+        case .proxyRejected(let status):
+            Message(
+                code: "proxy-rejected",
+                severity: .warning,
+                summary: Localized(
+                    en: "the proxy did not connect to WeChat (HTTP \(status))",
+                    zh: "代理未能建立到微信的连接（HTTP \(status)）"
+                ),
+                advice: Localized(
+                    en: "see the log of wechat.proxy: it must allow the nodes to connect to WeChat, and reach WeChat",
+                    zh: "请查看代理（wechat.proxy）的日志，确认已放行各节点访问微信，且代理自身能连上微信"
                 )
             )
         case .unreachable(let detail):
