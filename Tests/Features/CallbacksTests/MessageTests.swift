@@ -60,6 +60,20 @@ import Testing
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == nil)
     }
 
+    @Test(arguments: ["ok", "null", "true", "0", "收到", "[]", #"{"errcode":0}"#, "<p>done</p>", "<xml></xml>"])
+    func `for WeCom, any body that is not meant as a message is an acknowledgement`(body: String) {
+        #expect(PassiveReply(body: Array(body.utf8), keys: weComKeys) == .nothing)
+    }
+
+    @Test(arguments: ["<xml><Encrypt>x</Encrypt></xml>", "<xml><MsgType>text</MsgType>", "Warning<xml><Encrypt>x"])
+    func `for WeCom, a broken message is still invalid`(body: String) {
+        #expect(PassiveReply(body: Array(body.utf8), keys: weComKeys) == nil)
+    }
+
+    private var weComKeys: CallbackKeys {
+        CallbackKeys(token: "AAAAA", aesKey: Vector.weChatKey, isWeCom: true)
+    }
+
     @Test(arguments: ["", "success", "success\n", "SUCCESS", "Success", "\"success\"", "\"\"", "\u{FEFF}success"])
     func `an empty body or any variant of success means no reply`(body: String) {
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == .nothing)

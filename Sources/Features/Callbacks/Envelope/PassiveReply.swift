@@ -2,7 +2,7 @@ import Basics
 
 /// A program's response to a push.
 enum PassiveReply: Equatable {
-    /// An empty body or `success`, in any of the spellings that programs use.
+    /// An acknowledgement, such as an empty body or `success`.
     case nothing
     /// XML or JSON, byte for byte as the program wrote it.
     case message([UInt8])
@@ -37,13 +37,22 @@ enum PassiveReply: Equatable {
             }
         }
 
-        if Envelope.isWellFormed(message) {
+        let isEncryptedDocument = fields["Encrypt"] != nil && Envelope.format(of: message) != nil
+        if keys.isWeCom, !isEncryptedDocument, !Self.isMeantAsMessage(message) {
+            // WeCom takes the status 200 as the acknowledgement, so programs written for it respond with anything.
+            self = .nothing
+        } else if Envelope.isWellFormed(message) {
             self = .message(message)
         } else if Self.isAcknowledgement(message) {
             self = .nothing
         } else {
             return nil
         }
+    }
+
+    /// Whether the body names a field of a reply, even if it is too broken to parse.
+    private static func isMeantAsMessage(_ body: [UInt8]) -> Bool {
+        ["Encrypt", "MsgType"].contains { body.firstRange(of: $0.utf8) != nil }
     }
 
     /// Accepts the common variants of an empty reply.
