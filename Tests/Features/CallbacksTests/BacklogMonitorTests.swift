@@ -51,6 +51,21 @@ import Testing
         }
     }
 
+    @Test func `events that look expired when a node starts stay on its disk and in Redis`() async throws {
+        try await withSharedQueue { queue, _ in
+            try await withInbox { inbox, _ in
+                let old = event(1, at: .now - 4 * 86_400)
+                try await inbox.add(events: [old], isOffered: true)
+                try await queue.add(events: [old])
+
+                try await makeMonitor("a", inbox, queue).refresh()
+
+                #expect(try await inbox.summary().queues[crm]?.heldCount == 1)
+                #expect(try await queue.statuses(of: [old.key]) == [.queued])
+            }
+        }
+    }
+
     @Test func `all nodes drop a stopped node's report once its events are delivered`() async throws {
         try await withSharedQueue { queue, _ in
             try await withInbox { first, _ in

@@ -1,3 +1,4 @@
+import Basics
 import FoundationEssentials
 import KeeperConfiguration
 package import KeeperCore
@@ -142,7 +143,7 @@ final class BacklogMonitor: Sendable {
                 let snapshot = try await shared.exchangeReports(
                     inbox: summary.id,
                     text: keyring.encryptReport(own.truncated),
-                    at: time
+                    at: min(time, earliestExpiryOnRunningPeers)
                 )
                 let peers = await peers(in: snapshot, besides: PeerReport(inbox: summary.id, age: .zero, content: own))
                 overview = InboxOverview(own: own, peers: peers, redis: snapshot)
@@ -159,6 +160,15 @@ final class BacklogMonitor: Sendable {
         overview.diskError = diskError
         overview.damagedAt = summary.damagedAt
         state.withLock { $0.overview = overview }
+    }
+
+    /// The moment just before the oldest event that another running node holds would expire.
+    ///
+    /// Dropping that event from Redis would only make its node offer it again.
+    private var earliestExpiryOnRunningPeers: Date {
+        let queues = overview.peers.filter { !$0.isStale }.flatMap(\.content.queues.values)
+        guard let oldest = queues.compactMap(\.oldest).min() else { return .distantFuture }
+        return oldest + StoredEvent.maxAge.inSeconds - 1
     }
 
     /// Updates this node's report from the inbox.
