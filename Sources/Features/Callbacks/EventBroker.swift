@@ -413,7 +413,12 @@ package final class EventBroker: Sendable {
     /// Tests the disk every second while it is in doubt, and once up front so that no push has to find the fault.
     private func monitorDisk(on host: any NodeAPI) async {
         var hasTested = false
+        let throttled = ThrottledLogger(logger)
         repeat {
+            // Deliveries and the relay only retry after an error, so this is where theirs are reported.
+            if let error = store.inbox.takeLastError() {
+                throttled.log(.inboxUnavailable(because: error), about: node.rawValue)
+            }
             if directory.value.subscribers.isEmpty {
                 hasTested = false
                 store.setDiskError(nil)

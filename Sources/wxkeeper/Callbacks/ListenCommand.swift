@@ -49,7 +49,12 @@ struct ListenCommand: AsyncParsableCommand {
                     }
                     let response = try await send(delivery.request, with: program)
                     group.addTask {
-                        let status = try? await response.readAll(limit: delivery.request.responseLimit).status
+                        var status: Int?
+                        do {
+                            status = try await response.readAll(limit: delivery.request.responseLimit).status
+                        } catch {
+                            Terminal.warn("\(delivery.event.id): \(error)")
+                        }
                         try finish(delivery.event, status: status, in: pending)
                     }
                 }
@@ -88,8 +93,12 @@ struct ListenCommand: AsyncParsableCommand {
     private func send(_ request: CurlRequest, with program: CurlClient) async throws -> CurlStream {
         var delay = RetryDelay()
         while true {
-            if let stream = try? await program.open(request, before: .now + Self.deliveryTimeout) { return stream }
-            try await delay.wait(because: ListenPhrase.programUnreachable(url: "\(request.url)").translated)
+            do {
+                return try await program.open(request, before: .now + Self.deliveryTimeout)
+            } catch {
+                let reason = ListenPhrase.programUnreachable(url: "\(request.url)", cause: "\(error)")
+                try await delay.wait(because: reason.translated)
+            }
         }
     }
 

@@ -11,8 +11,11 @@ package enum ListenPhrase {
 
     package static let willRetry = Localized(en: "retrying in a minute", zh: "一分钟后重试")
 
-    package static func programUnreachable(url: String) -> Localized {
-        Localized(en: "cannot connect to \(url): start the program, or check --to", zh: "无法连接 \(url)，请启动本地程序，或核对 --to")
+    package static func programUnreachable(url: String, cause: String) -> Localized {
+        Localized(
+            en: "cannot connect to \(url) (\(cause)): start the program, or check --to",
+            zh: "无法连接 \(url)（\(cause)），请启动本地程序，或核对 --to"
+        )
     }
 
     package static func waiting(reason: String) -> Localized {

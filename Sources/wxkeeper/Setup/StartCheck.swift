@@ -11,7 +11,7 @@ import Storage
 
 /// Rehearses the steps that `serve` takes after it has read the configuration.
 ///
-/// It writes nothing, so it is safe while the node is running.
+/// It writes only temporary files, so it is safe while the node is running.
 struct StartCheck {
     private static let nodeTimeout = Duration.seconds(5)
 
@@ -38,10 +38,10 @@ struct StartCheck {
         for (key, address) in node.listenAddresses {
             await checkPort(address, setBy: key, running: running)
         }
-        checkStateDirectory(running: running)
         await checkClusterSecret()
         addDefaultClients()
         await addRunTimeChanges(readsRedis: readsRedis, isRunning: running != nil)
+        await checkStateDirectory(running: running)
     }
 
     private var node: NodeSettings { configuration.node }
@@ -85,7 +85,7 @@ struct StartCheck {
 
     // MARK: The state directory
 
-    private mutating func checkStateDirectory(running: LocalNode?) {
+    private mutating func checkStateDirectory(running: LocalNode?) async {
         if let running, !running.isDescribed(by: node, in: file) {
             errors.append(Self.describe(.rejected(.file(.locked, path: node.state))))
         }
@@ -96,8 +96,16 @@ struct StartCheck {
             if isSingleNode {
                 try FileStore.checkAccess(to: node.state)
             }
+            try await StateDirectory.checkDatabases(
+                in: node.state,
+                existing: DirectoryPath.nearestExisting(to: node.state)
+            )
         } catch {
-            if isSingleNode {
+            // Tokens alone need no disk in a cluster, and little space on a single node.
+            let hasSubscribers = configuration.apps.contains { $0.callback?.subscribers.isEmpty == false }
+            if case .file(.diskFull, _, _)? = error.rejection, !hasSubscribers {
+                warnings.append(Self.describe(error))
+            } else if isSingleNode || hasSubscribers {
                 errors.append(Self.describe(error))
             } else {
                 warnings.append(Self.describe(error))

@@ -1,6 +1,7 @@
 import Basics
 import FoundationEssentials
 import Glibc
+import Storage
 
 /// Files that only their owner can read.
 enum PrivateFile {
@@ -9,12 +10,15 @@ enum PrivateFile {
     /// The write is atomic and never overwrites a file. We write a temporary file and then hard-link it into place,
     /// which fails if the path already exists.
     static func create(at path: String, text: String) throws(CommandError) {
-        // Ignore errors here, because `open` reports them below.
-        try? FileManager.default.createDirectory(
-            at: URL(filePath: path).deletingLastPathComponent(),
-            withIntermediateDirectories: true,
-            attributes: [.posixPermissions: 0o700]
-        )
+        do {
+            try FileManager.default.createDirectory(
+                at: URL(filePath: path).deletingLastPathComponent(),
+                withIntermediateDirectories: true,
+                attributes: [.posixPermissions: 0o700]
+            )
+        } catch {
+            throw .cannotWrite(path, code: error.errnoValue)
+        }
 
         // SAFETY: The system calls here only read the paths and do not retain them.
         let temporaryPath = "\(path).\(Crypto.randomBytes(4).hex)"

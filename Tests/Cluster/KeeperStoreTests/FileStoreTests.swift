@@ -73,7 +73,8 @@ extension StoreTests {
                 let path = sandbox.path + "/state"
                 try files.createDirectory(atPath: path, withIntermediateDirectories: false)
 
-                #expect(throws: StoreError.rejected(.file(.inaccessible, path: path))) { try open(sandbox.path) }
+                let error = #expect(throws: StoreError.self) { _ = try open(sandbox.path) }
+                guard case .file(.inaccessible, path, _)? = error?.rejection else { throw LabError("another error") }
             }
         }
 
@@ -83,7 +84,8 @@ extension StoreTests {
                 let temporaryPath = folder + "/state.new"
                 try files.createDirectory(atPath: temporaryPath, withIntermediateDirectories: false)
 
-                await #expect(throws: StoreError.rejected(.file(.inaccessible, path: temporaryPath))) {
+                let detail = Excerpt("File exists")
+                await #expect(throws: StoreError.rejected(.file(.inaccessible, path: temporaryPath, detail: detail))) {
                     try await store.put()
                 }
                 #expect(try await store.tick().records[0] == nil)

@@ -83,6 +83,74 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: [
+        ("https", 407, "the proxy rejected the login"), ("http", 407, "the proxy rejected the login"),
+        ("https", 403, "the proxy did not connect to WeChat (HTTP 403)"),
+    ])
+    func liveCheckNamesTheProxyThatRejectsIt(scheme: String, status: Int, text: String) async throws {
+        try await Machine.with { machine in
+            let port = try machine.sandbox.port()
+            let script = """
+                from http.server import *
+                class Proxy(BaseHTTPRequestHandler):
+                    def do_POST(self):
+                        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                        self.send_error(\(status))
+                    do_CONNECT = do_POST
+                server = HTTPServer(("127.0.0.1", \(port)), Proxy)
+                print("bound")
+                server.serve_forever()
+                """
+            try machine.sandbox.write(script, to: "proxy.py")
+            try await machine.start("python3 -u proxy.py").waitFor("bound")
+            try machine.configure("wechat: { proxy: 'http://me:hunter22@127.0.0.1:\(port)' }")
+
+            let errors = try await machine.run("WXKEEPER_WECHAT_BASE_URL=\(scheme)://127.0.0.1:1 \(liveCheck)").errors
+
+            #expect(errors.contains(text))
+            #expect(!errors.contains("DNS"))
+        }
+    }
+
+    @Test func checkFailsOnAFileSystemThatRejectsSQLitesLocks() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            // Fails `fcntl` if its second argument, at offset 24, is 6 (`F_SETLK`).
+            try await machine.compilePreload(
+                """
+                struct sock_filter rules[] = {
+                    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
+                    BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_fcntl, 0, 3),
+                    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 24),
+                    BPF_JUMP(BPF_JMP | BPF_JEQ, 6, 0, 1),
+                    BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EACCES),
+                    BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW),
+                };
+                prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+                prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){6, rules});
+                """
+            )
+            let files = try await machine.run("ls -A").output
+
+            let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper check --config a.yaml")
+
+            #expect(result.terminationStatus == .exited(78))
+            #expect(result.errors.contains(/node.state.*database is locked.*SMB/))
+            #expect(try await machine.run("ls -A").output == files)
+        }
+    }
+
+    @Test(arguments: ["check", "serve"]) func aDiskErrorIncludesItsCause(command: String) async throws {
+        try await Machine.with { machine in
+            try machine.configure(clientSection)
+            try await machine.run("mkdir -p state/inbox.sqlite state/state.lock").checked()
+
+            let result = try await machine.run("WXKEEPER_STATE=state wxkeeper \(command) --config a.yaml")
+
+            #expect((result.output + result.errors).contains("Is a directory"))
+        }
+    }
+
     // MARK: Redis
 
     private static let requiredCommands = [

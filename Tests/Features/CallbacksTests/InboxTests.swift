@@ -132,6 +132,31 @@ import Testing
         }
     }
 
+    @Test(arguments: [1, 6, 33, 60], [false, true])
+    func `damage costs only the events that it hits`(number: Int, isTruncated: Bool) async throws {
+        try await withInbox { inbox, folder in
+            let events = (1...60).map { number in
+                var event = event(number, size: 700)
+                event.encryptedMessage += "<\(number)>"
+                return event
+            }
+            try await inbox.add(events: events)
+            await inbox.close()
+
+            let file = URL(filePath: folder + "/inbox.sqlite")
+            var bytes = try Data(contentsOf: file)
+            let page = try #require(bytes.firstRange(of: Data("<\(number)>".utf8))).lowerBound / 4096 * 4096
+            bytes.resetBytes(in: page..<page + 4096)
+            bytes = isTruncated ? bytes.prefix(page) : bytes
+            try bytes.write(to: file)
+            let intact = (1...60).filter { bytes.firstRange(of: Data("<\($0)>".utf8)) != nil }
+
+            let reopened = Inbox(folder: folder, maxBytes: inbox.maxBytes)
+            try #require((try? await reopened.claim(Claim(limit: 99), from: crm)) == nil)
+            #expect(try await reopened.claim(Claim(limit: 99), from: crm).numbers == intact)
+        }
+    }
+
     @Test func `a truncated file counts as damaged, even after a restart`() async throws {
         try await withInbox { inbox, folder in
             try Data().write(to: URL(filePath: folder + "/inbox.sqlite"))

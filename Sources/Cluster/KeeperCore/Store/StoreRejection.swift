@@ -46,19 +46,22 @@ package enum StoreRejection: Hashable, Codable, Sendable {
         case unexpectedReply
     }
 
-    /// Why a single node cannot use its state file.
+    /// Why a node cannot use a file in its state directory.
     package enum FileReason: String, Codable, Sendable {
         case diskFull
         case inaccessible
         /// Another process holds the lock.
         case locked
+        /// The file system does not support a lock, or SQLite cannot take one.
+        case cannotLock
     }
 
     /// An error from Redis.
     ///
     /// `command` is the command that caused it, if that can be determined.
     case redis(RedisReason, command: String? = nil)
-    case file(FileReason, path: String)
+    /// `detail` is the error text of the system or of SQLite.
+    case file(FileReason, path: String, detail: Excerpt? = nil)
     /// Any other system or library error.
     case systemError(Excerpt)
 

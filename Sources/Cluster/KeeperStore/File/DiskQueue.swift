@@ -25,8 +25,10 @@ final class DiskQueue: Sendable {
 
         let (results, continuation) = AsyncStream<Result<Void, StoreError>>.makeStream()
         queue.async { [self] in
-            OpenFile.createDirectory(folder)
-            let result = Result(catching: work)
+            let result = Result { () throws(StoreError) in
+                try OpenFile.createDirectory(folder)
+                try work()
+            }
             isWriting.store(false, ordering: .sequentiallyConsistent)
             continuation.yield(result)
         }

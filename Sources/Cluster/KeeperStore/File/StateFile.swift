@@ -106,8 +106,11 @@ final class StateFile: Sendable {
 
     private static func readIfPresent(_ path: String) throws(StoreError) -> Data? {
         guard FileManager.default.fileExists(atPath: path) else { return nil }
-        guard let data = FileManager.default.contents(atPath: path) else { throw .file(path) }
-        return data
+        do {
+            return try Data(contentsOf: URL(filePath: path))
+        } catch {
+            throw .file(path, code: error.errnoValue)
+        }
     }
 
     // MARK: Writing

@@ -50,7 +50,8 @@ final class EventStore: Sendable {
                 return batch.map { _ in .failure(error) }
             }
         }
-        // Errors are safe to ignore here, because the rows become due again. At worst, an event is delivered twice.
+        // After an error the rows become due again, so at worst an event is delivered twice. `EventBroker` reports
+        // the errors of both stores.
         diskChanges = Batcher { batch in
             try? await inbox.apply(Array(batch.joined()))
             return batch.map { _ in }

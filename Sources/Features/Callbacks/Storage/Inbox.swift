@@ -95,6 +95,9 @@ struct Inbox: Sendable {
 
     var exists: Bool { database.exists }
 
+    /// See `NodeDatabase.takeLastError`.
+    func takeLastError() -> StoreError? { database.takeLastError() }
+
     func close() async {
         await database.close()
     }
@@ -172,16 +175,37 @@ struct Inbox: Sendable {
         )
     }
 
-    /// Copies events from another database, stopping at the first unreadable row.
+    /// Copies every readable event from a damaged database.
     @Sendable private static func salvage(from old: Database, into new: Database) throws {
-        let rows = try Row.fetchCursor(old, sql: "SELECT * FROM event ORDER BY position")
-        while let row = try rows.next() {
-            guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { continue }
-            let event = try StoredEvent(row, of: subscriber)
+        for position in readablePositions(in: old).sorted() {
+            guard let event = try? event(at: position, in: old) else { continue }
             if try !hasReceipt(event.key.receiptName, in: new) {
                 try insert(event, isOffered: false, due: 0, into: new)
             }
         }
+    }
+
+    /// A scan ends at the first damaged page, so this scans the table and each of its indexes, from both ends.
+    private static func readablePositions(in db: Database) -> Set<Int> {
+        let sortKeys = [["position"], ["queue", "id"], ["queue", "receivedAt"], ["isOffered", "queue", "due"]]
+        var positions: Set<Int> = []
+        for columns in sortKeys {
+            for direction in ["ASC", "DESC"] {
+                let order = columns.map { "\($0) \(direction)" }.joined(separator: ", ")
+                let cursor = try? Int.fetchCursor(db, sql: "SELECT position FROM event ORDER BY \(order)")
+                while let position = try? cursor?.next() {
+                    positions.insert(position)
+                }
+            }
+        }
+        return positions
+    }
+
+    private static func event(at position: Int, in db: Database) throws -> StoredEvent? {
+        let select = try db.cachedStatement(sql: "SELECT * FROM event WHERE position = ?")
+        guard let row = try Row.fetchOne(select, arguments: [position]) else { return nil }
+        guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { return nil }
+        return try StoredEvent(row, of: subscriber)
     }
 
     // MARK: Delivering

@@ -328,16 +328,16 @@ extension Message {
         )
     )
 
-    package static func spoolUnusable(folder: String) -> Message {
+    package static func spoolUnusable(folder: String, cause: String) -> Message {
         Message(
             code: "gateway.no-spool",
             severity: .warning,
             summary: Localized(
                 en: """
                     \(folder) is almost full or not writable, so a large upload cannot be retried if its token is \
-                    rejected
+                    rejected: \(cause)
                     """,
-                zh: "\(folder) 空间不足或不可写，大文件上传遇到 token 失效时不能自动重试"
+                zh: "\(folder) 空间不足或不可写（\(cause)），大文件上传遇到 token 失效时不能自动重试"
             ),
             advice: Localized(
                 en: "free some space, or point TMPDIR at a writable directory",

@@ -19,7 +19,15 @@ final class Spool: Sendable {
     private let folder = ProcessInfo.processInfo.environment["TMPDIR"] ?? "/var/tmp"
     private let usedBytes = Mutex(0)
 
-    private var diskFailure: Message { .spoolUnusable(folder: folder) }
+    /// Runs system calls on NIO's thread pool, because disk I/O can block.
+    private func onDisk<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws(Message) -> Value
+    {
+        do {
+            return try await NIOThreadPool.singleton.runIfActive(work)
+        } catch {
+            throw .spoolUnusable(folder: folder, cause: "\(error)")
+        }
+    }
 
     private func reserve(_ byteCount: Int) throws(Message) {
         try usedBytes.withLock { usedBytes throws(Message) in
@@ -38,7 +46,7 @@ final class Spool: Sendable {
 extension Spool {
     /// The copy of one upload, in an unlinked file whose space is freed when this object is released.
     ///
-    /// Only one task may use it. The system calls run on NIO's thread pool, because disk I/O can block.
+    /// Only one task may use it.
     final class File: Sendable {
         private let spool: Spool
         private let descriptor: CInt
@@ -46,8 +54,7 @@ extension Spool {
 
         /// Creates an empty file in the spool's directory, or throws if that fails.
         init(in spool: Spool) async throws(Message) {
-            let descriptor = try? await NIOThreadPool.singleton.runIfActive { Self.openUnlinkedFile(in: spool.folder) }
-            guard let descriptor else { throw spool.diskFailure }
+            let descriptor = try await spool.onDisk { try Self.openUnlinkedFile(in: spool.folder) }
             self.spool = spool
             self.descriptor = descriptor
         }
@@ -67,13 +74,16 @@ extension Spool {
             try spool.reserve(bytes.count)
             reservedBytes.add(bytes.count, ordering: .relaxed)
 
-            let isWritten = try? await NIOThreadPool.singleton.runIfActive { [descriptor] in
-                guard Self.diskHasRoom(for: bytes.count, in: descriptor) else { return false }
+            try await spool.onDisk { [descriptor] in
+                guard Self.diskHasRoom(for: bytes.count, in: descriptor) else {
+                    throw IOError(errnoCode: ENOSPC, reason: "write")
+                }
                 // SAFETY: `write` reads no more than the array holds, and keeps no pointer to it.
                 let writtenCount = unsafe write(descriptor, bytes, bytes.count)
-                return writtenCount == bytes.count
+                guard writtenCount == bytes.count else {
+                    throw IOError(errnoCode: writtenCount < 0 ? errno : ENOSPC, reason: "write")
+                }
             }
-            guard isWritten == true else { throw spool.diskFailure }
         }
 
         /// Reads exactly `count` of the appended bytes, or throws on a disk error.
@@ -88,11 +98,11 @@ extension Spool {
         }
 
         /// Creates a file and unlinks it immediately, so that it disappears even if the process is killed.
-        private static func openUnlinkedFile(in folder: String) -> CInt? {
+        private static func openUnlinkedFile(in folder: String) throws -> CInt {
             // SAFETY: `path` ends in a null byte. `mkstemp` only replaces the Xs, and neither call keeps a pointer.
             var path = Array("\(folder)/wxkeeper-XXXXXX".utf8CString)
             let descriptor = unsafe mkstemp(&path)
-            guard descriptor >= 0 else { return nil }
+            guard descriptor >= 0 else { throw IOError(errnoCode: errno, reason: "mkstemp") }
             unsafe unlink(path)
             return descriptor
         }

@@ -9,15 +9,18 @@ package enum DirectoryPath {
         return String(path[..<lastSlash])
     }
 
+    /// The path if it exists, or else its nearest ancestor that does.
+    package static func nearestExisting(to path: String) -> String {
+        // SAFETY: Swift passes the path as a C string that lives for the call.
+        let isMissing = unsafe access(path + "/", F_OK) != 0 && errno == ENOENT
+        return isMissing && path != "." ? nearestExisting(to: parent(of: path)) : path
+    }
+
     /// Whether this user can write to the directory, or could create it if it does not exist.
     package static func isWritable(_ path: String) -> Bool {
         // The slash makes the call fail for a file, and turns the empty path into the root.
         // SAFETY: Swift passes the path as a C string that lives for the call.
-        if unsafe access(path + "/", W_OK | X_OK) == 0 { return true }
-
-        let isMissing = errno == ENOENT
-        guard isMissing, path != "." else { return false }
-        return isWritable(parent(of: path))
+        unsafe access(nearestExisting(to: path) + "/", W_OK | X_OK) == 0
     }
 
     /// Returns the directory if every user can write to it, or else a parent in which every user can replace it.

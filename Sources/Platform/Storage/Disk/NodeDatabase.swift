@@ -25,7 +25,8 @@ package final class NodeDatabase: Sendable {
 
     /// Copies any readable rows from a damaged database into its replacement.
     ///
-    /// It runs in a transaction. If it throws, the rows copied so far are still committed.
+    /// It runs in a transaction. It must skip what it cannot read, and throw only if it cannot write, in which case the
+    /// next command tries again.
     package typealias Salvage = @Sendable (_ old: Database, _ new: Database) throws -> Void
 
     private static let timeout = Duration.seconds(3)
@@ -37,6 +38,11 @@ package final class NodeDatabase: Sendable {
     private static let maxWaitingCommands = 2000
     /// Other commands wait while the file is rebuilt, so that has to take much less than `timeout`.
     private static let maxRebuildBytes = 8 << 20
+    /// The errors of a file system without byte-range locks or shared memory.
+    private static let lockErrors: [ResultCode] = [
+        .SQLITE_BUSY, .SQLITE_PROTOCOL, .SQLITE_IOERR_LOCK, .SQLITE_IOERR_RDLOCK, .SQLITE_IOERR_SHMLOCK,
+        .SQLITE_IOERR_SHMMAP,
+    ]
     /// Without `auto_vacuum`, the file would never shrink after filling the disk.
     private static let settings = """
         PRAGMA auto_vacuum = FULL;
@@ -67,6 +73,7 @@ package final class NodeDatabase: Sendable {
     /// All file access runs on this queue, because it blocks.
     private let queue = DispatchQueue(label: "sqlite")
     private let state = Mutex(State.unopened)
+    private let lastError = Mutex<StoreError?>(nil)
     private let waitingCount = Atomic(0)
     private let hasRebuilt = Atomic(false)
 
@@ -99,6 +106,11 @@ package final class NodeDatabase: Sendable {
     ///
     /// The check runs on the caller's thread.
     package var exists: Bool { FileManager.default.fileExists(atPath: path) }
+
+    /// Returns and clears the latest error, other than a timeout, so that one place can report for all callers.
+    package func takeLastError() -> StoreError? {
+        lastError.withLock { $0.take() }
+    }
 
     /// Runs `body` outside a transaction.
     package func read<Value: Sendable>(
@@ -178,6 +190,9 @@ package final class NodeDatabase: Sendable {
         guard let outcome = await promise.futureResult.value(before: .now + Self.timeout) else {
             throw .timedOut
         }
+        if case .failure(let error) = outcome {
+            lastError.withLock { $0 = error }
+        }
         return try outcome.get()
     }
 
@@ -207,6 +222,12 @@ package final class NodeDatabase: Sendable {
     private func openFile() throws -> DatabaseQueue {
         if !exists {
             try createEmptyFile(at: path)
+        }
+        defer {
+            // If SQLite could not write to the new file, the next attempt would mistake it for a truncated one.
+            if Self.status(of: path)?.st_size == 0 {
+                try? FileManager.default.removeItem(atPath: path)
+            }
         }
         let connection = try DatabaseQueue(path: path)
         try connection.inDatabase { try $0.execute(sql: Self.settings) }
@@ -270,7 +291,7 @@ package final class NodeDatabase: Sendable {
             setAside()
             try FileManager.default.moveItem(atPath: copyPath, toPath: path)
         } catch {
-            throw .file(path, code: EIO)
+            throw (error as? DatabaseError).map(storeError) ?? .file(path, code: error.errnoValue)
         }
     }
 
@@ -286,23 +307,36 @@ package final class NodeDatabase: Sendable {
     private func salvageRows(into connection: DatabaseQueue) throws {
         var readOnly = Configuration()
         readOnly.readonly = true
+        // This makes SQLite tolerate a file that is shorter than its header says.
+        readOnly.prepareDatabase { try $0.execute(sql: "PRAGMA writable_schema = ON") }
         guard let salvage, let old = try? DatabaseQueue(path: damagedPath, configuration: readOnly) else { return }
         try connection.write { new in
-            _ = try? old.inDatabase { try salvage($0, new) }
+            try old.inDatabase { try salvage($0, new) }
         }
     }
 
-    /// Makes the next command reopen the file, and returns an error without SQLite's text, which may quote data.
+    /// Makes the next command reopen the file, or replace it if it is corrupt.
     private func recover(from error: any Error) -> StoreError {
         if let error = error as? StoreError { return error }
-        state.withLock { $0 = .unopened }
+        state.withLock { state in
+            if case .open = state {
+                state = .unopened
+            }
+        }
 
         // Any other error means that a value has the wrong type.
-        let code = (error as? DatabaseError)?.resultCode ?? .SQLITE_CORRUPT
-        if code == .SQLITE_CORRUPT || code == .SQLITE_NOTADB {
+        guard let error = error as? DatabaseError, ![.SQLITE_CORRUPT, .SQLITE_NOTADB].contains(error.resultCode) else {
             setAside()
             return .rejected(.systemError(Excerpt("\(path) was corrupt and has been recreated")))
         }
-        return .file(path, code: code == .SQLITE_FULL ? ENOSPC : EIO)
+        return storeError(for: error)
+    }
+
+    /// Quotes only the generic text for the error's code, because its own message may contain data.
+    private func storeError(for error: DatabaseError) -> StoreError {
+        if error.resultCode == .SQLITE_FULL { return .file(path, code: ENOSPC) }
+        let isAboutLocks = Self.lockErrors.contains(error.extendedResultCode)
+        let detail = Excerpt("SQLite error \(error.extendedResultCode)")
+        return .rejected(.file(isAboutLocks ? .cannotLock : .inaccessible, path: path, detail: detail))
     }
 }

@@ -21,14 +21,16 @@ package struct OpenFile: ~Copyable {
     }
 
     /// Creates a directory that only the current user can access.
-    ///
-    /// Errors are ignored, because opening a file in the directory reports them.
-    package static func createDirectory(_ path: String) {
-        try? FileManager.default.createDirectory(
-            atPath: path,
-            withIntermediateDirectories: true,
-            attributes: [.posixPermissions: 0o700]
-        )
+    package static func createDirectory(_ path: String) throws(StoreError) {
+        do {
+            try FileManager.default.createDirectory(
+                atPath: path,
+                withIntermediateDirectories: true,
+                attributes: [.posixPermissions: 0o700]
+            )
+        } catch {
+            throw .file(path, code: error.errnoValue)
+        }
     }
 
     /// Opens or creates a file and locks it, failing immediately if another process holds the lock.
@@ -36,9 +38,15 @@ package struct OpenFile: ~Copyable {
         let file = try OpenFile("\(directory)/\(name)", flags: O_RDWR | O_CREAT)
         guard flock(file.descriptor, LOCK_EX | LOCK_NB) == 0 else {
             let isHeldElsewhere = errno == EWOULDBLOCK
-            throw isHeldElsewhere ? .rejected(.file(.locked, path: directory)) : .file(directory)
+            throw isHeldElsewhere ? .rejected(.file(.locked, path: directory)) : .file(directory, reason: .cannotLock)
         }
         return file
+    }
+
+    /// Throws unless a database is writable and has no exclusive lock, which a running node does not hold.
+    static func checkUnlocked(_ path: String) throws(StoreError) {
+        let file = try OpenFile(path, flags: O_RDWR)
+        guard lockf(file.descriptor, F_TEST, 0) == 0 else { throw .file(path, reason: .cannotLock) }
     }
 
     /// Keeps the file open and locked until the process exits.
@@ -64,7 +72,7 @@ package struct OpenFile: ~Copyable {
         do {
             try FileDescriptor(rawValue: temporary.descriptor).writeAll(bytes)
         } catch {
-            throw .file(path, code: (error as? Errno)?.rawValue ?? EIO)
+            throw .file(path, code: error.errnoValue)
         }
         guard temporary.sync() else { throw .file(path) }
 
@@ -84,8 +92,21 @@ package struct OpenFile: ~Copyable {
 
 extension StoreError {
     /// The error for a system call on `path` that has just failed, based on `errno`.
-    package static func file(_ path: String, code: Int32 = errno) -> StoreError {
-        let isDiskFull = code == ENOSPC || code == EDQUOT
-        return .rejected(.file(isDiskFull ? .diskFull : .inaccessible, path: path))
+    package static func file(
+        _ path: String,
+        code: Int32 = errno,
+        reason: StoreRejection.FileReason = .inaccessible
+    ) -> StoreError {
+        if code == ENOSPC || code == EDQUOT { return .rejected(.file(.diskFull, path: path)) }
+        return .rejected(.file(reason, path: path, detail: Excerpt(Errno(rawValue: code).description)))
+    }
+}
+
+extension Error {
+    /// The `errno` behind an error from `FileManager` or `FileDescriptor`, or `EIO` if there is none.
+    package var errnoValue: Int32 {
+        if let code = self as? Errno { return code.rawValue }
+        let cause = (self as? CocoaError)?.underlying as? POSIXError
+        return cause?.code.rawValue ?? EIO
     }
 }

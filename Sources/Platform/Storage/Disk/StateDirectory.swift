@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GRDB
 package import KeeperCore
 
 /// The `node.state` directory.
@@ -17,14 +18,33 @@ package enum StateDirectory {
         do {
             try lock(path).keepOpenUntilExit()
         } catch {
-            if case .file(.locked, _)? = error.rejection { throw error }
+            if case .file(.locked, _, _)? = error.rejection { throw error }
         }
     }
 
     /// Creates the directory, and locks it for as long as the returned file is open.
     package static func lock(_ path: String) throws(StoreError) -> OpenFile {
-        OpenFile.createDirectory(path)
+        try OpenFile.createDirectory(path)
         return try OpenFile.lock(lockName, in: path)
+    }
+
+    /// Throws unless the file system supports what a node's databases need: locks, shared memory and syncing.
+    ///
+    /// It tries them in a temporary directory inside `existing`, so it is safe while the node is running.
+    ///
+    /// - Parameter existing: `path`, or its nearest ancestor if it has not been created yet.
+    package static func checkDatabases(in path: String, existing: String) async throws(StoreError) {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+        for name in names where name.hasSuffix(".sqlite") {
+            try OpenFile.checkUnlocked("\(path)/\(name)")
+        }
+
+        let trial = "\(existing)/.wxkeeper-check-\(UInt32.random(in: 0 ... .max))"
+        defer { try? FileManager.default.removeItem(atPath: trial) }
+        try lock(trial).unlock()
+        let database = NodeDatabase(name: "trial.sqlite", in: trial, migrations: [])
+        try await database.write(.durableAddition) { try $0.execute(sql: "CREATE TABLE trial (value)") }
+        await database.close()
     }
 
     /// Throws if the lock file exists and this user cannot open it.

@@ -255,15 +255,17 @@ extension StoreError {
                 en: "allow all the commands in the ACL rule in docs/redis.md",
                 zh: "请按 docs/zh/redis.md 里的 ACL 开放命令"
             )
-        case .rejected(.file(.diskFull, let path)):
+        case .rejected(.file(.diskFull, let path, _)):
             summary = Localized(
                 en: "the disk that holds \(path) has less than 128 MB free",
                 zh: "\(path) 所在磁盘的剩余空间不足 128 MB"
             )
             advice = Localized(en: "make at least 150 MB available", zh: "请清理磁盘，至少留出 150 MB")
-        case .rejected(.file(_, let path)):
-            summary = Localized(en: "cannot read or write \(path)", zh: "无法读写 \(path)")
+        case .rejected(.file(.inaccessible, _, _)):
+            summary = diskMessage.summary
             advice = Localized(en: "check its owner, its permissions and the disk", zh: "请检查属主、权限和磁盘")
+        case .rejected(.file):
+            return diskMessage
         case .rejected(.systemError(let detail)):
             return Message(
                 code: "feature-store",

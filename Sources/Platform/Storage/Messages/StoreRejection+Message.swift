@@ -6,24 +6,40 @@ extension StoreRejection {
         switch self {
         case .redis(let reason, let command):
             reason.message(blaming: command)
-        case .file(.diskFull, let path):
+        case .file(.diskFull, let path, _):
             Message(
                 code: "disk-full",
                 severity: .critical,
                 summary: Localized(en: "cannot write \(path): the disk is full", zh: "磁盘已满，无法写入 \(path)"),
                 advice: Localized(en: "free up disk space", zh: "请清理磁盘")
             )
-        case .file(.inaccessible, let path):
+        case .file(.inaccessible, let path, let detail):
             Message(
                 code: "state-unusable",
                 severity: .critical,
-                summary: Localized(en: "cannot read or write \(path)", zh: "无法读写 \(path)"),
+                summary: Localized(
+                    en: "cannot read or write \(path)\(optional: detail, prefix: ": ")",
+                    zh: "无法读写 \(path)\(optional: detail, prefix: "（", suffix: "）")"
+                ),
                 advice: Localized(
                     en: "check its permissions, or set node.state (WXKEEPER_STATE) to another directory",
                     zh: "请检查权限，或把 node.state（WXKEEPER_STATE）改为其他目录"
                 )
             )
-        case .file(.locked, let path):
+        case .file(.cannotLock, let path, let detail):
+            Message(
+                code: "state-cannot-lock",
+                severity: .critical,
+                summary: Localized(
+                    en: "cannot lock \(path)\(optional: detail, prefix: ": ")",
+                    zh: "无法给 \(path) 加锁\(optional: detail, prefix: "（", suffix: "）")"
+                ),
+                advice: Localized(
+                    en: "keep node.state on a local disk, not on SMB or NFS, and close any program that uses its files",
+                    zh: "请把 node.state 放在本地磁盘上，不要用 SMB、NFS 等网络存储，并确认其中的文件没有被其他程序占用"
+                )
+            )
+        case .file(.locked, let path, _):
             Message(
                 code: "state-locked",
                 severity: .critical,
