@@ -504,6 +504,7 @@ package struct Node: Sendable {
             recoverFromDataLoss()
         }
         server = reply.server
+        state.storeServer = reply.server
         context.situation.storeChangedAt = context.now
         return true
     }

@@ -17,10 +17,10 @@ struct ReloadListener: Service {
     private let configurationFile: String?
     private let reloader: Reloader
 
-    /// Creates the socket, or returns nil if that is not possible.
+    /// Creates the socket.
     ///
     /// The caller must hold the state directory lock, because this replaces any socket left behind by a crashed node.
-    init?(stateDirectory: String, configurationFile: String?, reloader: Reloader) async {
+    init(stateDirectory: String, configurationFile: String?, reloader: Reloader) async throws {
         let (calls, continuation) = AsyncStream.makeStream(of: Call.self)
         let bootstrap = ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
@@ -32,7 +32,7 @@ struct ReloadListener: Service {
 
         let path = ReloadSocket.path(in: stateDirectory)
         let binding = bootstrap.bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
-        guard let server = try? await binding.get() else { return nil }
+        let server = try await binding.get()
         // There is no race here, because the umask set by `serve` already denies access to other users.
         try? FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)
 

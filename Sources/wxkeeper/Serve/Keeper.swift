@@ -94,7 +94,8 @@ struct Keeper {
             stores: stores,
             traffic: traffic,
             broker: broker,
-            passes: server.passes
+            passes: server.passes,
+            logger: logger
         )
 
         activeConfiguration = ActiveConfiguration(
@@ -112,16 +113,19 @@ struct Keeper {
             logger: logger
         )
         announcer = Announcer(node: configuration.node, configurationFile: source.file)
-        reloadListener = await ReloadListener(
-            stateDirectory: configuration.node.state,
-            configurationFile: source.file,
-            reloader: reloader
-        )
-        if reloadListener == nil {
-            logger.log(.noReloadSocket)
+        var reloadListener: ReloadListener?
+        do {
+            reloadListener = try await ReloadListener(
+                stateDirectory: configuration.node.state,
+                configurationFile: source.file,
+                reloader: reloader
+            )
+        } catch {
+            logger.log(.noReloadSocket, metadata: ["cause": "\(error)"])
         }
+        self.reloadListener = reloadListener
 
-        // The handover waits for calls to WeChat that are in flight, and the server waits for gateway calls.
+        // The handover waits for calls to WeChat that are in flight, and the server waits for its requests.
         drain = configuration.node.drain
         let callWaits = configuration.schedule.callTimeout + configuration.wechat.gatewayDrain
         shutdownTimeout = drain + callWaits + Self.shutdownMargin

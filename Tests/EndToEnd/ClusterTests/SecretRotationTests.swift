@@ -51,6 +51,26 @@ import WeChatSimulator
         }
     }
 
+    @Test func aNodeStopsSweepingUntilRedisRestarts() async throws {
+        try await withCluster {
+            $0.nodes = 1
+        } do: { cluster in
+            // On an idle node, only a sweep scans hashes.
+            let hasSwept = { try await cluster.redis.run("INFO", "commandstats").contains("cmdstat_hscan") }
+            try await cluster.nodes[0].restart(secret: cluster.plan.clusterSecret, secondary: new)
+            try await cluster.waitUntilAllNodesShow(#""needed":false"#)
+            try await eventually("there is no sweep for longer than the pause between two", within: .seconds(40)) {
+                try await cluster.redis.run("CONFIG", "RESETSTAT")
+                try await Task.sleep(for: .seconds(8))
+                return try await !hasSwept()
+            }
+
+            await cluster.redis.stop()
+            try await cluster.redis.start()
+            try await eventually("the node sweeps again") { try await hasSwept() }
+        }
+    }
+
     @Test func stepsOutOfOrderAreRejected() async throws {
         try await withCluster {
             $0.nodes = 2

@@ -39,6 +39,8 @@ package struct NodeState: Sendable {
 
     // The store. See `StoreHealth`.
 
+    /// The last `StoreReply.server`, which changes when the store restarts or fails over.
+    package var storeServer: UInt64?
     /// When the store last confirmed that this node is up to date.
     package var confirmedAt: Instant?
     /// Whether the store has been unavailable for `Schedule.outageAfter`.

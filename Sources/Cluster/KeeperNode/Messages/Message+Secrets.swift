@@ -65,6 +65,22 @@ extension Message {
         )
     )
 
+    static func ledgerNotSaved(because error: StoreError) -> Message {
+        Message(
+            code: "rotation-not-saved",
+            severity: .warning,
+            summary: Localized(
+                en: "cannot record which cluster secrets are in use: \(error.diskMessage)",
+                zh: "无法记录集群密钥的使用情况：\(error.diskMessage)"
+            ),
+            consequence: Localized(
+                en: "the next start may misjudge whether an old secret is still needed",
+                zh: "下次启动时可能无法正确判断旧密钥是否仍在使用"
+            ),
+            cause: error.diskMessage
+        )
+    }
+
     static func reencryptionFailing(on node: NodeName, because error: StoreError) -> Message {
         Message(
             code: "reencryption-failing",

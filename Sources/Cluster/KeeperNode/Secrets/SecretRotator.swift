@@ -4,15 +4,28 @@ import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 import Localization
+package import Logging
 package import Storage
 import Threads
 
 /// Moves stored data from `cluster.secondary-secret` to `cluster.secret`, and reports its progress in the heartbeats.
 ///
 /// A node sweeps only while all running nodes write with the same secret, so nodes that have swapped their secrets do
-/// not fight with those that have not. It keeps checking for as long as it has a secondary secret, because a failover
-/// or a restored backup can bring old values back.
+/// not fight with those that have not. After a clean sweep it rests until its `Circumstances` change.
 package actor SecretRotator {
+    /// What changes whenever old values may have come back: by a failover, a restored backup, or another node.
+    private struct Circumstances: Equatable {
+        let server: UInt64?
+        let epoch: Epoch
+        let peers: Set<Incarnation>
+
+        init(_ state: NodeState) {
+            server = state.storeServer
+            epoch = state.epoch
+            peers = Set(state.view.peers.map(\.member.incarnation))
+        }
+    }
+
     private static let period = Duration.milliseconds(500)
     private static let minRecheckPause = Duration.seconds(5)
     /// The pause before a recheck, as a multiple of the time that the last sweep took.
@@ -25,9 +38,11 @@ package actor SecretRotator {
     private let latestPassExpiry: @Sendable () -> Int?
     private let reencrypt: @Sendable (RedisSweep) async throws(StoreError) -> Void
     private let folder: String
+    private let logger: Logger
 
     private var ledger: SecretLedger
-    private var hasReencrypted = false
+    /// The circumstances in which the last sweep began, or nil unless it was clean.
+    private var cleanSweep: Circumstances?
     /// Why the last sweep failed.
     package private(set) var sweepError: StoreError?
     private var nextSweep = ContinuousClock.now
@@ -44,11 +59,13 @@ package actor SecretRotator {
         in cluster: ClusterSettings,
         session: RedisSession,
         passLifetimeSeconds: Int,
+        logger: Logger,
         latestPassExpiry: @escaping @Sendable () -> Int?,
         reencrypt: @escaping @Sendable (RedisSweep) async throws(StoreError) -> Void
     ) async {
         self.node = node
         self.session = session
+        self.logger = logger
         self.latestPassExpiry = latestPassExpiry
         self.reencrypt = reencrypt
         folder = node.directory.value.configuration.node.state
@@ -81,16 +98,26 @@ package actor SecretRotator {
 
         recordPasses()
         ledger.coversAllPasses = true
-        try? ledger.write(in: folder)
+        saveLedger()
+    }
+
+    private var hasReencrypted: Bool { cleanSweep != nil }
+
+    private func saveLedger() {
+        do {
+            try ledger.write(in: folder)
+        } catch {
+            logger.log(.ledgerNotSaved(because: error))
+        }
     }
 
     private func advance(on connection: FeatureConnection) async {
-        if canSweep, .now >= nextSweep {
+        if canSweep, cleanSweep != Circumstances(node.state), .now >= nextSweep {
             await sweep(on: connection)
         }
         // Check again, because the cluster may have changed during the sweep.
         if !canSweep {
-            hasReencrypted = false
+            cleanSweep = nil
             sweepError = nil
             nextSweep = .now
         }
@@ -99,7 +126,7 @@ package actor SecretRotator {
         let hasSecondaryData = hasSecondaryWriter || (ledger.hasSecondaryData && !hasReencrypted)
         if hasSecondaryData != ledger.hasSecondaryData {
             ledger.hasSecondaryData = hasSecondaryData
-            try? ledger.write(in: folder)
+            saveLedger()
         }
     }
 
@@ -123,14 +150,15 @@ package actor SecretRotator {
 
     private func sweep(on connection: FeatureConnection) async {
         let start = ContinuousClock.now
+        let circumstances = Circumstances(node.state)
         let sweep = RedisSweep(on: connection)
         do {
             try await reencrypt(sweep)
             sweepError = nil
-            hasReencrypted = sweep.isClean
+            cleanSweep = sweep.isClean ? circumstances : nil
         } catch {
             sweepError = Task.isCancelled ? nil : error
-            hasReencrypted = false
+            cleanSweep = nil
         }
 
         // A sweep that replaced values is repeated without this pause, to confirm that none are left.

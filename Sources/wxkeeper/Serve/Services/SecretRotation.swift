@@ -5,6 +5,7 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperNode
 import KeeperStore
+import Logging
 import ServiceLifecycle
 import Storage
 import Threads
@@ -18,7 +19,14 @@ struct SecretRotation: Service {
     private let thread: TaskThread?
 
     /// Returns nil on a single node.
-    init?(node: NodeService, stores: Stores, traffic: Traffic, broker: EventBroker, passes: PassIssuer) async {
+    init?(
+        node: NodeService,
+        stores: Stores,
+        traffic: Traffic,
+        broker: EventBroker,
+        passes: PassIssuer,
+        logger: Logger
+    ) async {
         guard let cluster = node.directory.value.configuration.cluster, let redis = stores.redis else { return nil }
         thread = cluster.secondarySecret == nil ? nil : TaskThread(isUrgent: false)
         rotator = await SecretRotator(
@@ -26,6 +34,7 @@ struct SecretRotation: Service {
             in: cluster,
             session: redis.session,
             passLifetimeSeconds: PassIssuer.lifetimeSeconds,
+            logger: logger,
             latestPassExpiry: { passes.latestExpiry },
             reencrypt: { sweep throws(StoreError) in
                 let configuration = node.directory.value.configuration
