@@ -102,6 +102,21 @@ import WeChatSimulator
     }
 
     @Test(arguments: Balancer.installed)
+    func aNodeLearnsThatACallerHasGivenUp(balancer: Balancer) async throws {
+        try await withCluster {
+            $0.balancers = [balancer]
+        } do: { cluster in
+            cluster.wechat.arm(SimulatedFault(.delay, endpoint: .echo, delayAfter: .seconds(4)))
+            _ = try? await curl(["--max-time", "2", cluster.front.url + cluster.gatewayTarget("echo")])
+
+            let calls = ["--oauth2-bearer", cluster.plan.adminKey, cluster.front.url + "/calls"]
+            try await eventually("the call is logged as failed", every: .milliseconds(500)) {
+                try await curl(calls).contains("caller-left")
+            }
+        }
+    }
+
+    @Test(arguments: Balancer.installed)
     func aLoginCodeIsNotResentWhenItsNodeDies(balancer: Balancer) async throws {
         try await withCluster {
             $0.balancers = [balancer]
