@@ -59,6 +59,15 @@ import Testing
         }
     }
 
+    @Test(arguments: [#"[{"a":{"accessToken":"KEY"}}]"#, "<xml><AppSecret><![CDATA[KEY]]></AppSecret></xml>"])
+    func `a key is emptied at any depth of a body`(body: String) async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
+            _ = try await node.post("/wxa/x", body.replacing("KEY", with: Self.key), key: Self.key)
+
+            try await eventually("the body arrives") { wechat.receivedText.contains(body.replacing("KEY", with: "")) }
+        }
+    }
+
     @Test func `a key with unusual percent-encoding is not forwarded`() async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
             let escapedKey = Self.key.replacing("-", with: "%2d")

@@ -33,7 +33,8 @@ extension [UInt8] {
     /// - Throws: 403 if a key or pass is escaped in a way that we do not recognize.
     func withoutCredentials(knownTo directory: Directory) throws(APIError) -> [UInt8] {
         guard count <= RequestParameters.maxBodyBytes else { return self }
-        guard mentions("access_token") || mentions("secret") else { return self }
+        // Without their first letters, the names also match `accessToken` and `AppSecret`.
+        guard mentions("oken") || mentions("ecret") else { return self }
 
         var body = self
         for credential in credentials(knownTo: directory) {
@@ -48,7 +49,11 @@ extension [UInt8] {
 
     private func credentials(knownTo directory: Directory) -> [String] {
         let fields = try? RequestParameters(query: RequestParameters(), method: .post, body: self)
-        return fields?.pairs.map(\.value).filter(directory.isCredential).map(\.trimmed) ?? []
+        // Finds values at any depth of a JSON or XML document.
+        let parts = split { #""<>[]"#.utf8.contains($0) }.filter { $0.count >= Client.minKeyBytes }
+        let nested = parts.prefix(RequestParameters.maxCount).map { String(utf8: $0) }
+        let candidates = (fields?.pairs.map(\.value) ?? []) + nested
+        return candidates.filter(directory.isCredential).map(\.trimmed)
     }
 
     private func mentions(_ name: String) -> Bool {
