@@ -60,7 +60,7 @@ import Testing
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == nil)
     }
 
-    @Test(arguments: ["ok", "null", "true", "0", "收到", "[]", #"{"errcode":0}"#, "<p>done</p>", "<xml></xml>"])
+    @Test(arguments: ["ok", "null", "ignored MsgType", "收到", "[]", #"{"errcode":0}"#, "<p>done</p>", "<xml></xml>"])
     func `for WeCom, any body that is not meant as a message is an acknowledgement`(body: String) {
         #expect(PassiveReply(body: Array(body.utf8), keys: weComKeys) == .nothing)
     }

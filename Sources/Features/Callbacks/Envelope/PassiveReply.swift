@@ -37,8 +37,10 @@ enum PassiveReply: Equatable {
             }
         }
 
+        // Some of WeCom's replies have no `MsgType`, but a program would not encrypt a document by accident.
         let isEncryptedDocument = fields["Encrypt"] != nil && Envelope.format(of: message) != nil
-        if keys.isWeCom, !isEncryptedDocument, !Self.isMeantAsMessage(message) {
+        let isReply = isEncryptedDocument || Self.hasReplyField(message)
+        if keys.isWeCom, !isReply {
             // WeCom takes the status 200 as the acknowledgement, so programs written for it respond with anything.
             self = .nothing
         } else if Envelope.isWellFormed(message) {
@@ -50,9 +52,10 @@ enum PassiveReply: Equatable {
         }
     }
 
-    /// Whether the body names a field of a reply, even if it is too broken to parse.
-    private static func isMeantAsMessage(_ body: [UInt8]) -> Bool {
-        ["Encrypt", "MsgType"].contains { body.firstRange(of: $0.utf8) != nil }
+    /// Whether the body has a field of a reply, even if it is too broken to parse.
+    private static func hasReplyField(_ body: [UInt8]) -> Bool {
+        let folded = body.map(\.asciiLowercased)
+        return ["<encrypt>", "<msgtype>", #""encrypt":"#, #""msgtype":"#].contains { folded.contains($0.utf8) }
     }
 
     /// Accepts the common variants of an empty reply.
