@@ -116,7 +116,7 @@ import Testing
         }
     }
 
-    @Test func `events are recovered from a partly corrupt file`() async throws {
+    @Test func `events are recovered from a partly corrupt file, even if the node restarts first`() async throws {
         try await withInbox { inbox, folder in
             try await inbox.add(events: [event(1)])
             await inbox.close()
@@ -128,7 +128,10 @@ import Testing
 
             let reopened = Inbox(folder: folder, maxBytes: inbox.maxBytes)
             try #require((try? await reopened.recentNotes()) == nil)
-            #expect(try await reopened.claim(Claim(limit: 9), from: crm).numbers == [1])
+            await reopened.close()
+
+            let restarted = Inbox(folder: folder, maxBytes: inbox.maxBytes)
+            #expect(try await restarted.claim(Claim(limit: 9), from: crm).numbers == [1])
         }
     }
 

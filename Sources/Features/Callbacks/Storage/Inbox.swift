@@ -187,6 +187,7 @@ struct Inbox: Sendable {
 
     /// A scan ends at the first damaged page, so this scans the table and each of its indexes, from both ends.
     private static func readablePositions(in db: Database) -> Set<Int> {
+        // These are the columns of the schema's indexes, so that SQLite uses each of them.
         let sortKeys = [["position"], ["queue", "id"], ["queue", "receivedAt"], ["isOffered", "queue", "due"]]
         var positions: Set<Int> = []
         for columns in sortKeys {

@@ -54,8 +54,6 @@ package final class NodeDatabase: Sendable {
 
     private enum State {
         case unopened
-        /// The file has been renamed, and its rows have not been salvaged yet.
-        case setAside
         case open(DatabaseQueue, files: [FileID?])
         case closed
     }
@@ -204,14 +202,15 @@ package final class NodeDatabase: Sendable {
             return connection
         case .closed:
             throw StoreError.closed
-        case .unopened, .setAside:
+        case .unopened:
             // SQLite would mistake a truncated file for a new one.
             if Self.status(of: path)?.st_size == 0 {
                 setAside()
             }
             let connection = try openFile()
-            if case .setAside = state.withLock({ $0 }) {
+            if Self.status(of: salvagePath) != nil {
                 try salvageRows(into: connection)
+                Self.moveDatabase(from: salvagePath, to: damagedPath)
             }
             let files = fileIDs
             state.withLock { $0 = .open(connection, files: files) }
@@ -262,6 +261,8 @@ package final class NodeDatabase: Sendable {
 
     // MARK: Recovery
 
+    /// Where a damaged file stays until its rows have been salvaged, so that a restart resumes the work.
+    private var salvagePath: String { path + ".salvaging" }
     private var damagedPath: String { path + ".damaged" }
 
     /// Identifies the files currently at the database and WAL paths.
@@ -296,12 +297,16 @@ package final class NodeDatabase: Sendable {
     }
 
     private func setAside() {
-        state.withLock { $0 = .setAside }
+        state.withLock { $0 = .unopened }
+        Self.moveDatabase(from: path, to: salvagePath)
+    }
+
+    private static func moveDatabase(from source: String, to destination: String) {
         for suffix in ["", "-wal", "-shm"] {
-            try? FileManager.default.removeItem(atPath: damagedPath + suffix)
-            try? FileManager.default.moveItem(atPath: path + suffix, toPath: damagedPath + suffix)
+            try? FileManager.default.removeItem(atPath: destination + suffix)
+            try? FileManager.default.moveItem(atPath: source + suffix, toPath: destination + suffix)
         }
-        try? FileManager.default.setAttributes([.modificationDate: Date.now], ofItemAtPath: damagedPath)
+        try? FileManager.default.setAttributes([.modificationDate: Date.now], ofItemAtPath: destination)
     }
 
     private func salvageRows(into connection: DatabaseQueue) throws {
@@ -309,7 +314,7 @@ package final class NodeDatabase: Sendable {
         readOnly.readonly = true
         // This makes SQLite tolerate a file that is shorter than its header says.
         readOnly.prepareDatabase { try $0.execute(sql: "PRAGMA writable_schema = ON") }
-        guard let salvage, let old = try? DatabaseQueue(path: damagedPath, configuration: readOnly) else { return }
+        guard let salvage, let old = try? DatabaseQueue(path: salvagePath, configuration: readOnly) else { return }
         try connection.write { new in
             try old.inDatabase { try salvage($0, new) }
         }
