@@ -80,8 +80,8 @@ package enum ReadFailure: Sendable {
     private static let checkAndRetry = Localized(
         en: """
             add health checks on /readyz, and retry reads on another node after an error, a timeout or 503 \
-            (docs/reference/drill.md#load-balancers)
+            (docs/reference/load-balancers.md)
             """,
-        zh: "配置 /readyz 健康检查，并在读取出错、超时或返回 503 时换节点重试（见 docs/zh/reference/drill.md）"
+        zh: "配置 /readyz 健康检查，并在读取出错、超时或返回 503 时换节点重试（见 docs/zh/reference/load-balancers.md）"
     )
 }

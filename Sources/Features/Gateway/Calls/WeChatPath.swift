@@ -142,9 +142,12 @@ struct WeChatPath {
     /// Whether the path is in one of the main sections of WeChat's API, which has many smaller ones too.
     var isWellKnown: Bool { Self.wellKnownPrefixes.contains(where: hasPrefix) }
 
+    /// Whether the call is a step in a user's login.
     var isLogin: Bool {
-        guard case .appSecret = handling else { return false }
-        return true
+        switch handling {
+        case .appSecret, .keyless(.login, _): true
+        case .token, .tokenIfNamed, .keyless, .rejected: false
+        }
     }
 
     func hasPrefix(_ prefix: String) -> Bool { text.utf8.starts(with: prefix.utf8) }

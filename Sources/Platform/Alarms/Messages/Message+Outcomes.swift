@@ -9,6 +9,7 @@ extension Message {
     static func requestsFailing(_ group: [FailingSeries]) -> Message {
         let first = group[0]
         let cause = first.cause.summary
+        let isOneQuote = group.allSatisfy { $0.cause.quote == first.cause.quote }
         let kinds = group.map(\.series.kind.noun).withoutDuplicates
         let programs = list(group.map(\.label).withoutDuplicates)
         let failed = group.map(\.streak.failed).reduce(0, +)
@@ -21,9 +22,12 @@ extension Message {
                 en: "\(list: kinds) are failing for \(programs), \(failed) of the last \(total): \(cause)",
                 zh: "\(list: kinds)持续失败，涉及\(programs)，最近 \(total) 次中失败 \(failed) 次：\(cause)"
             ),
-            advice: Localized(en: "correct the program's request, or stop the program", zh: "请修正该程序的请求，或停掉该程序"),
+            advice: Localized(
+                en: "if no other problem explains it, correct the program's request",
+                zh: "如果不是其他故障引起的，请修正该程序的请求"
+            ),
             consequence: first.series.program.hint,
-            quote: first.cause.quote,
+            quote: isOneQuote ? first.cause.quote : nil,
             cause: first.cause
         )
     }

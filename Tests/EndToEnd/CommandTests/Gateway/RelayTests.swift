@@ -77,7 +77,7 @@ import WeChatSimulator
             #expect(relay.wechat.calls(of: "get") == 2)
             #expect(relay.wechat.calls(of: "get_api_domain_ip") == 0)
             #expect(try await !relay.read("/status").contains("203.0.113.66"))
-            #expect(try await relay.read("/metrics").contains(#"path="/cgi-bin/media/get",errcode="0"} 2"#))
+            #expect(try await relay.read("/metrics").contains(#"kind="call",outcome="served"} 2"#))
         }
     }
 
