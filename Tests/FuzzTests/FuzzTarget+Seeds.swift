@@ -45,7 +45,7 @@ extension FuzzTarget {
         cluster:
           name: prod
           redis: redis://:${S}@127.0.0.1:6379/0
-          secret: { env: S }
+          secret: { value: the-secret-of-the-cluster }
           lease: { ttl: 3s }
         node: { id: a, listen: '127.0.0.1:2130' }
         wechat: { timeout: 3s, proxy: 'http://127.0.0.1:3128' }

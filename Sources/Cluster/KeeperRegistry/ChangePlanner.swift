@@ -26,11 +26,8 @@ struct ChangePlanner {
     func plan() throws(ChangeRejection) -> Change {
         try checkAuthor()
         var change = try planAction()
-        // A stolen session must not be able to outlive itself as an admin key. Editing counts too, because the session
-        // could promote a client whose key it has just created.
-        if request.isFromSession, case .client(let client) = change.entries.last?.content, client.can(.admin) {
-            throw .keyRequired
-        }
+        // Otherwise a stolen session, which expires, could be exchanged for an admin key, which does not.
+        if request.isFromSession, addsOrEditsAdmin(change) { throw .keyRequired }
         if let app = change.app {
             change.details = SubscriberChanges(to: app, in: directory).history
         }
@@ -56,6 +53,12 @@ struct ChangePlanner {
         guard let author = directory.client(id: request.author), author.can(.admin),
             author.keys.contains(where: { $0.digest == request.authorKey && $0.works(at: now) })
         else { throw .authorRevoked }
+    }
+
+    /// Whether the change adds, edits or rotates a client that is an admin before or after it.
+    private func addsOrEditsAdmin(_ change: Change) -> Bool {
+        guard case .client(let client) = change.entries.last?.content else { return false }
+        return client.can(.admin) || directory.client(id: client.id)?.can(.admin) == true
     }
 
     // MARK: Clients

@@ -189,6 +189,7 @@ import WeChatSimulator
             for (request, status) in [
                 (#"new -X PUT -d '{"can":["admin"]}'"#, "403"),
                 ("deputy/rotate -d {}", "403"),
+                (#"deputy -X PUT -d '{"can":["read"],"apps":"all"}'"#, "403"),
                 (#"shop -X PUT -d '{"apps":"all"}'"#, "200"),
                 (#"shop -X PUT -d '{"can":["admin"]}'"#, "403"),
                 ("deputy/rotate -d {} -H 'Authorization: Bearer \(key)'", "200"),

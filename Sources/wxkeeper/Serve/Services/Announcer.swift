@@ -3,7 +3,7 @@ import KeeperConfiguration
 import ServiceLifecycle
 import Synchronization
 
-/// Tells local commands that the port belongs to this node, and withdraws that before the port closes.
+/// Announces the node's address to local commands until just before the port closes.
 ///
 /// The process outlives its port while it finishes requests, and any user can bind the port then. See `LocalNode`.
 final class Announcer: Service {

@@ -542,6 +542,9 @@ def enters_the_key_again_to_get_an_admin_key(operator):
     confirm_with_key()
     operator.press("Rotate key", "更换密钥")
     confirm_with_key()
+    operator.press("Edit", "编辑")
+    operator.enter({"role": "monitor", "admin-key": ADMIN_KEY})
+    operator.confirm()
     admin("DELETE", "/admin/clients/deputy")
 
 

@@ -41,7 +41,7 @@ export function showAddClient() {
     title: t("Add a client", "添加客户端"),
     submitLabel: t("Add client", "添加"),
     content: [textField("id", t("Name", "名称"), hint), clientFields(defaults)],
-    onChange: updateClientFields,
+    onChange: form => updateClientFields(form, defaults),
     submit,
   });
 }
@@ -60,7 +60,7 @@ export function showEditClient(client) {
     title: t(`Edit ${client.id}`, `编辑 ${client.id}`),
     submitLabel: t("Save", "保存"),
     content: clientFields(client),
-    onChange: updateClientFields,
+    onChange: form => updateClientFields(form, client),
     submit,
   });
 }
@@ -152,7 +152,7 @@ function chosenPermissions(values) {
   return ROLES[values.get("role")] ?? values.getAll("can");
 }
 
-function updateClientFields(form) {
+function updateClientFields(form, client) {
   showField(form, "can", form.elements.role.value === "custom");
   const can = chosenPermissions(new FormData(form));
   // Custom permissions start from the last chosen role.
@@ -162,7 +162,7 @@ function updateClientFields(form) {
 
   const isAdmin = can.includes("admin");
   const choosesApps = !isAdmin && form.elements.role.value !== "monitor";
-  showField(form, "admin-key", isAdmin);
+  showField(form, "admin-key", isAdmin || client.can.includes("admin"));
   showField(form, "scope", choosesApps);
   showField(form, "apps", choosesApps && form.elements.scope.value === "some");
   showField(form, "calls", !isAdmin && can.includes("call"));
