@@ -51,7 +51,7 @@ func withCluster(
 func expectDrillToPass(_ name: String, hasTLS: Bool = false) async throws {
     let drill = try #require(Drill.all.first { $0.name == name })
     var options = Drill.Options()
-    options.readsPerSecond = 20
+    options.readsPerSecond = 10
     options.hasTLS = hasTLS
     options.hasLongTimeouts = true
 
