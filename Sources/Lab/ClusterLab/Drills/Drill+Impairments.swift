@@ -290,6 +290,10 @@ extension Drill {
             try await recorder.impair(cluster.followers(), with: .redis(.dropped)) {
                 try await cluster.requireAllReady(for: .seconds(12))
                 recorder.note(Localized(en: "leader \(leader.name) goes down", zh: "leader \(leader.name) 下线"))
+                if signal == .kill {
+                    // Until HAProxy notices, a read can spend all its retries on the first tier's only node.
+                    recorder.excuseReads(for: .seconds(2))
+                }
                 leader.send(signal)
                 try await leader.process?.ended()
                 try await Task.sleep(for: .seconds(5))

@@ -1,6 +1,6 @@
 /// The time during which a fault was active, and which requests it may cause to fail.
 ///
-/// Token reads are not judged this way, because none of them may fail.
+/// Token reads are not judged this way, because the balancer retries them.
 package struct FaultPeriod: Sendable {
     package enum Excuse: Sendable {
         case nothing

@@ -157,6 +157,12 @@ package final class Recorder: Sendable {
         recording.withLock { $0.faults[index].end = now }
     }
 
+    /// Lets reads fail from now on, for `duration`.
+    func excuseReads(for duration: Duration) {
+        let start = now
+        recording.withLock { $0.readGracePeriod = start..<start + duration }
+    }
+
     /// Repeats a check for some time, and waits for its last requests.
     func run(_ check: Check, for duration: Duration) async {
         let pacer = Pacer()

@@ -31,6 +31,8 @@ package struct Recording: Sendable {
     var failedChecks: [FailedRequest] = []
     /// If this is empty, the whole run counts as one fault from which the cluster must recover in time.
     var faults: [FaultPeriod] = []
+    /// Reads that end during this time may fail.
+    var readGracePeriod = Duration.zero..<Duration.zero
     var notes: [DrillNote] = []
     /// The longest wait for a new leader, if the fault required one.
     var takeover: Duration?
@@ -104,7 +106,7 @@ package struct Recording: Sendable {
     }
 
     private func readViolations(maxDeadTime: Duration) -> [Localized] {
-        var violations = reads.violations
+        var violations = reads.filter { !readGracePeriod.contains($0.end) }.violations
         if deadTime > maxDeadTime {
             let time = deadTime.millisecondsText
             violations.append(Localized(en: "a dead token was served for \(time)", zh: "失效的 token 持续返回了 \(time)"))
