@@ -7,7 +7,7 @@ from collections import Counter
 from pathlib import Path
 
 # The compiler emits these as functions, but they are only parts of a declaration.
-FRAGMENT = re.compile("closure #|default argument|variable initialization|property wrapper")
+FRAGMENT = re.compile("closure #|default argument|variable initialization|property wrappe[rd]")
 
 
 def fields(record, tag):

@@ -108,6 +108,87 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a rejected change says why`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            try await machine.run("wxkeeper app import \(appid) && wxkeeper client add shop --apps all").checked()
+
+            for (command, reason) in [
+                ("wxkeeper app import \(appid)", "already a run-time app"),
+                ("wxkeeper client rotate nobody", "no client with this id"),
+                ("wxkeeper client set shop --limits reads", "--limits"),
+                ("for n in $(seq 16); do wxkeeper client rotate shop; done", "already has 16 valid keys"),
+            ] {
+                #expect(try await machine.run(command).errors.contains(reason), "\(command)")
+            }
+        }
+    }
+
+    @Test func `a stopped node can be removed by its name`() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            try machine.configure(clientSection + clusterSection(redis))
+            try await machine.serve()
+            let port = try machine.sandbox.port()
+            let variables = "WXKEEPER_NODE_ID=b WXKEEPER_STATE=b WXKEEPER_LISTEN=127.0.0.1:\(port)"
+            let other = try await machine.serve("\(variables) wxkeeper serve --config a.yaml", on: port)
+            let remove = "WXKEEPER_KEY=\(clientKey) wxkeeper node remove"
+            try await machine.waitUntil("\(remove) c 2>&1", prints: "no node named c. The members are a, b")
+
+            other.send(.terminate)
+
+            try await machine.waitUntil("\(remove) b", prints: "Removed node b")
+        }
+    }
+
+    @Test func `an app without a secret can receive a test push in JSON`() async throws {
+        let keys = SimulatedKeys(token: "theToken", aesKey: nil, receiver: "wxnew")
+        try await SimulatedSubscriber.run(keys: keys, behavior: SimulatedSubscriber.echo) { program in
+            try await Machine.with { machine in
+                try machine.configure()
+                try await machine.serve("WXKEEPER_SUBSCRIBER_NETWORKS=127.0.0.1 wxkeeper serve --config a.yaml")
+                try await machine.run("wxkeeper app add wxnew --api none").checked()
+                try await machine.run("echo theToken | wxkeeper app set-callback wxnew --token-file - --mode plain")
+                let push = "wxkeeper push wxnew hello --format json"
+                #expect(try await machine.run(push).errors.contains("has no subscribers"))
+
+                try await machine.run("wxkeeper app subscribe wxnew bot --to \(program.url) && \(push)").checked()
+
+                #expect(program.messages.first?.contains(#""Content":"hello""#) == true)
+            }
+        }
+    }
+
+    @Test func `a secret that WeChat cannot verify is saved only with force`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let node = try await machine.start(
+                "WXKEEPER_WECHAT_BASE_URL=http://127.0.0.1:1 wxkeeper serve --config a.yaml"
+            )
+            try await node.waitFor("wxkeeper is running")
+            let add = "echo \(appSecret) | wxkeeper app add wxnew"
+
+            #expect(try await machine.run(add).errors.contains("could not be verified"))
+            try await machine.run("\(add) --force").checked()
+        }
+    }
+
+    @Test func `watching the status continues after the node restarts`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let node = try await machine.serve()
+            let watch = try await machine.start("wxkeeper status --watch")
+            try await watch.waitFor(appid)
+
+            await node.kill()
+            try await watch.waitFor("cannot reach")
+            try await machine.serve("WXKEEPER_NODE_ID=restarted wxkeeper serve --config a.yaml")
+
+            try await watch.waitFor("restarted")
+        }
+    }
+
     @Test func `any setting can be set and unset by its key`() async throws {
         try await Machine.with { machine in
             try machine.configure()

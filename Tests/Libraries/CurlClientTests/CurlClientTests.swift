@@ -17,6 +17,15 @@ private func makeRequest(to baseURL: String) throws -> CurlRequest {
 struct CurlClientTests {
     private let client = CurlClient()
 
+    @Test func `printing a request reveals neither its query nor its headers`() throws {
+        let request = CurlRequest(try HTTPURL("http://host/path?key=hidden"), headers: ["Authorization": "hidden"])
+        var text = "\(request)"
+        dump(request, to: &text)
+
+        #expect(text.contains("GET http://host/path"))
+        #expect(!text.contains("hidden"))
+    }
+
     @Test func `a header that contains a line break is rejected`() async throws {
         let request = CurlRequest(try HTTPURL(closedPort), headers: ["A": "b\r\nC: d"])
         let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
