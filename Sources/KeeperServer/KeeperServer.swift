@@ -37,6 +37,7 @@ package struct KeeperServer: Sendable {
         node: any NodeAPI,
         traffic: Traffic,
         broker: EventBroker,
+        recorder: RequestRecorder,
         limits: ConnectionLimits = ConnectionLimits(),
         formerSecret: Secret? = nil,
         logger: Logger
@@ -45,8 +46,7 @@ package struct KeeperServer: Sendable {
             directory: node.directory,
             limits: limits,
             keyring: node.keyring,
-            outcomes: node.outcomes,
-            onRequest: traffic.recorder.add,
+            recorder: recorder,
             logger: logger
         )
         let tokens = Tokens(node: node, logger: logger)

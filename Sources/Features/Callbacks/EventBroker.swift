@@ -1,7 +1,7 @@
-package import Alarms
+import Alarms
 import Basics
 package import FoundationEssentials
-import HTTPServer
+package import HTTPServer
 package import KeeperConfiguration
 package import KeeperCore
 package import KeeperNode
@@ -75,7 +75,7 @@ package final class EventBroker: Sendable {
     ///
     /// If no slot is free, the push gets no reply.
     private let jobSlots: Slots
-    private let outcomes: OutcomeLedger
+    private let recorder: RequestRecorder
     private let waitingFetchCount = Atomic(0)
     private let hasInbox: Atomic<Bool>
 
@@ -87,21 +87,21 @@ package final class EventBroker: Sendable {
     ///   - queue: Nil on a single node.
     ///   - keyring: Encrypts events. Its secondary secrets decrypt older events.
     ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
-    ///   - outcomes: Where replies are counted.
+    ///   - recorder: Where replies are counted.
     package init(
         directory: CurrentDirectory,
         folder: String,
         queue: SharedQueue?,
         keyring: Keyring,
         maxDeliveries: Int,
-        outcomes: OutcomeLedger,
+        recorder: RequestRecorder,
         logger: Logger
     ) {
         let settings = directory.value.configuration.node
         let inbox = Inbox(folder: folder, maxBytes: settings.inboxSize)
         self.directory = directory
         self.logger = logger
-        self.outcomes = outcomes
+        self.recorder = recorder
         node = settings.id
         hasInbox = Atomic(inbox.exists)
         // Derive the key without the cluster name, so that the backlog survives a rename.
@@ -228,12 +228,9 @@ package final class EventBroker: Sendable {
     }
 
     private func recordReply(of subscriber: Subscriber.ID, failure: DeliveryFailure?) {
-        let series = OutcomeSeries(of: .reply, by: .subscriber(id: subscriber.description))
+        recorder.add(RequestRecord(replyOf: subscriber.description, error: failure?.message))
         if let failure {
-            outcomes.addFailure(failure.message, to: series)
             monitor.recordFailure(failure, of: subscriber)
-        } else {
-            outcomes.addServed(to: series)
         }
     }
 

@@ -1,4 +1,4 @@
-package import Alarms
+import Alarms
 import Basics
 import Certificates
 import FoundationEssentials
@@ -32,13 +32,12 @@ package struct ServerResources: Sendable {
         directory: CurrentDirectory,
         limits: ConnectionLimits,
         keyring: Keyring,
-        outcomes: OutcomeLedger,
-        onRequest: @escaping RequestRecorder.Consumer,
+        recorder: RequestRecorder,
         logger: Logger
     ) throws {
         self.directory = directory
         self.limits = limits
-        recorder = RequestRecorder(outcomes: outcomes, consumer: onRequest)
+        self.recorder = recorder
         log = RequestLog(logger)
         sessions = Sessions(keyring: keyring.derived(for: "sessions \(directory.value.configuration.clusterName)"))
         renderQueue = RenderQueue(cap: limits.budget.renders)

@@ -71,13 +71,14 @@ struct Keeper {
             logsCalls: logsCalls,
             logger: logger
         )
+        let recorder = RequestRecorder(outcomes: node.outcomes, consumer: traffic.recorder.add)
         let broker = EventBroker(
             directory: node.directory,
             folder: configuration.node.state,
             queue: stores.redis.map { SharedQueue(in: $0.session) },
             keyring: stores.eventKeyring,
             maxDeliveries: budget.deliveries,
-            outcomes: node.outcomes,
+            recorder: recorder,
             logger: logger
         )
 
@@ -85,6 +86,7 @@ struct Keeper {
             node: node,
             traffic: traffic,
             broker: broker,
+            recorder: recorder,
             limits: ConnectionLimits(budget),
             formerSecret: stores.formerSecret,
             logger: logger

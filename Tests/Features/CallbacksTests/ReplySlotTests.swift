@@ -1,17 +1,17 @@
+import Alarms
 import Basics
-import HTTPServer
 import KeeperConfiguration
 import KeeperCore
 import Storage
 import TestSupport
 import Testing
 
-@testable import Alarms
 @testable import Callbacks
+@testable import HTTPServer
 @testable import ServerFixtures
 
 @Suite struct ReplySlotTests {
-    private let outcomes = OutcomeLedger()
+    private let recorder = RequestRecorder(outcomes: OutcomeLedger()) { _, _ in }
 
     /// Sends three consecutive pushes to a broker whose replying subscriber refuses connections.
     private func pushThreeTimes(
@@ -29,7 +29,7 @@ import Testing
                 queue: queue,
                 keyring: Keyring(Secret("secret")),
                 maxDeliveries: 4 * slots,
-                outcomes: outcomes,
+                recorder: recorder,
                 logger: LogRecorder().logger
             )
             let role = EventBroker.Role(leader: nil, isDraining: true, isStoreWorking: true)
@@ -55,7 +55,7 @@ import Testing
 
     @Test func `a push that gets no slot counts as a missed reply`() async throws {
         try await pushThreeTimes(slots: 0, queue: nil) { _ in
-            #expect(outcomes.report.rows.values.map(\.slices.failed) == [3])
+            #expect(recorder.totals.filter(\.key.hasFailed).map(\.value) == [3])
         }
     }
 }

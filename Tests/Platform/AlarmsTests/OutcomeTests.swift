@@ -160,6 +160,7 @@ import Testing
 
     @Test mutating func `a typo every few hours raises no alarm`() throws {
         cluster.run(for: 5 * 7000, every: 7000) { _ in [failed(.other, app: nil)] }
+        cluster.run(for: 5) { _ in [failed(.other, app: nil)] }
 
         #expect(try cluster.alarms().isEmpty)
     }

@@ -25,10 +25,12 @@ final class EmbeddedConnection {
     static func withServer(_ yaml: String = TestConfiguration.standard, _ body: (KeeperServer) throws -> Void) throws {
         let configuration = try Configuration(yaml: yaml)
         let fake = FakeNode(configuration)
+        let traffic = Traffic(configuration)
         let server = try KeeperServer(
             node: fake,
-            traffic: Traffic(configuration),
+            traffic: traffic,
             broker: EventBroker(directory: fake.directory),
+            recorder: RequestRecorder(outcomes: fake.outcomes, consumer: traffic.recorder.add),
             logger: LogRecorder().logger
         )
         try body(server)

@@ -1,6 +1,7 @@
 import Alarms
 import Basics
 import Callbacks
+import HTTPServer
 import KeeperConfiguration
 import Storage
 import TestSupport
@@ -14,7 +15,7 @@ extension EventBroker {
             queue: nil,
             keyring: Keyring(Secret("secret")),
             maxDeliveries: 16,
-            outcomes: OutcomeLedger(),
+            recorder: RequestRecorder(outcomes: OutcomeLedger()) { _, _ in },
             logger: LogRecorder().logger
         )
     }

@@ -41,10 +41,12 @@ struct TestServer: Sendable {
         configuration.node.listen.port = 0
         let fake = FakeNode(configuration)
         let log = LogRecorder()
+        let traffic = Traffic(configuration, folder: stateFolder, log: log)
         let server = try KeeperServer(
             node: fake,
-            traffic: Traffic(configuration, folder: stateFolder, log: log),
+            traffic: traffic,
             broker: EventBroker(directory: fake.directory),
+            recorder: RequestRecorder(outcomes: fake.outcomes, consumer: traffic.recorder.add),
             limits: limits,
             logger: log.logger
         )

@@ -53,3 +53,10 @@ package struct RequestRecord: Sendable {
     /// Why the request counts as failed, or nil if it was served.
     var failure: Message? { error ?? call?.rejection }
 }
+
+extension RequestRecord {
+    /// Creates the record for our own request to a subscriber for its reply.
+    package init(replyOf subscriber: String, error: Message?) {
+        self.init(kind: .reply, error: error, series: OutcomeSeries(of: .reply, by: .subscriber(id: subscriber)))
+    }
+}

@@ -1,4 +1,4 @@
-import Alarms
+package import Alarms
 import Basics
 import KeeperCore
 import Synchronization
@@ -31,12 +31,13 @@ package final class RequestRecorder: Sendable {
     private let pending = Mutex(Batch())
     private let counters = Mutex<[Labels: Int]>([:])
 
-    init(outcomes: OutcomeLedger, consumer: @escaping Consumer) {
+    /// Creates a recorder that keeps the metrics itself, and feeds `outcomes` and `consumer`.
+    package init(outcomes: OutcomeLedger, consumer: @escaping Consumer) {
         self.outcomes = outcomes
         self.consumer = consumer
     }
 
-    func add(_ record: RequestRecord) {
+    package func add(_ record: RequestRecord) {
         let isFull = pending.withLock { batch in
             batch.add(record)
             return batch.entries.count >= Self.maxBatchSize
@@ -104,7 +105,7 @@ package final class RequestRecorder: Sendable {
 ///
 /// Identical ones, such as a program's token reads, share an entry.
 private struct Batch {
-    /// Determines the rest of a record that has neither an error nor a call.
+    /// A record that has neither an error nor a call.
     private struct Identity: Hashable {
         let kind: OutcomeSeries.Kind?
         let client: String?
@@ -112,6 +113,7 @@ private struct Batch {
         let address: IPAddress
         let app: AppID?
         let path: String
+        let series: OutcomeSeries?
 
         /// Skips the fields that have few values for one client.
         func hash(into hasher: inout Hasher) {
@@ -132,7 +134,8 @@ private struct Batch {
                 keyDigest: record.keyDigest,
                 address: record.address,
                 app: record.app,
-                path: record.path
+                path: record.path,
+                series: record.series
             )
             if let index = indices[identity] {
                 entries[index].count += 1
