@@ -17,7 +17,6 @@ import WeChatAPI
 /// `WeChatPath` decides what a call needs: the app's token (`TokenCalls`), its AppSecret (`Logins`) or nothing
 /// (`KeylessCalls`). The gateway shares no threads, connections or limits with token fetches.
 package final class Gateway: Sendable {
-
     private let clientSlots: Slots
     /// Separate from `clientSlots`, so that keyless calls cannot starve clients.
     private let keylessSlots: Slots

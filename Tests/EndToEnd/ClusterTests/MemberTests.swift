@@ -76,9 +76,10 @@ import WeChatSimulator
             await cluster.nodes[1].kill()
             await cluster.nodes[2].kill()
 
+            try await eventually("both are unknown", every: .milliseconds(500)) {
+                try await survivor.http.run("node", "list").checked().ranges(of: "unknown").count == 2
+            }
             try await eventually(survivor.http, shows: "1 of 3 nodes up")
-            let list = try await survivor.http.run("node", "list").checked()
-            #expect(list.ranges(of: "unknown").count == 2)
         }
     }
 
