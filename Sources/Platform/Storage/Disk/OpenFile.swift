@@ -43,10 +43,17 @@ package struct OpenFile: ~Copyable {
         return file
     }
 
-    /// Throws unless a database is writable and has no exclusive lock, which a running node does not hold.
-    static func checkUnlocked(_ path: String) throws(StoreError) {
+    /// Throws unless a database is writable and has no lasting exclusive lock.
+    ///
+    /// A running node takes one briefly when it creates or closes the database, so this waits up to five seconds.
+    static func checkUnlocked(_ path: String) async throws(StoreError) {
         let file = try OpenFile(path, flags: O_RDWR)
-        guard lockf(file.descriptor, F_TEST, 0) == 0 else { throw .file(path, reason: .cannotLock) }
+        var attemptsLeft = 50
+        while lockf(file.descriptor, F_TEST, 0) != 0 {
+            guard attemptsLeft > 0 else { throw .file(path, reason: .cannotLock) }
+            attemptsLeft -= 1
+            try? await Task.sleep(for: .milliseconds(100))
+        }
     }
 
     /// Keeps the file open and locked until the process exits.

@@ -36,7 +36,7 @@ package enum StateDirectory {
     package static func checkDatabases(in path: String, existing: String) async throws(StoreError) {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
         for name in names where name.hasSuffix(".sqlite") {
-            try OpenFile.checkUnlocked("\(path)/\(name)")
+            try await OpenFile.checkUnlocked("\(path)/\(name)")
         }
 
         let trial = "\(existing)/.wxkeeper-check-\(UInt32.random(in: 0 ... .max))"
