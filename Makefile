@@ -16,20 +16,20 @@ test-all: ## Also run the SDK and browser tests and the linters; installs them w
 	deploy/test.sh --all
 
 coverage: ## Report the coverage of each module, and the functions that no test runs
-	deploy/scripts/coverage.sh
+	deploy/dev/coverage.sh
 
 format: ## Format the Swift sources in place
 	swift format --in-place --recursive --parallel Package.swift Sources Tests deploy
 
 fuzz: ## Fuzz each parser of outside input for a minute
-	deploy/scripts/fuzz.sh
+	deploy/dev/fuzz.sh
 
 bench: ## Measure CPU, instructions, latency, takeovers, pushes and memory; needs a quiet machine
-	deploy/scripts/install.sh wrk valgrind nginx libnginx-mod-http-echo python3-cryptography
-	deploy/benchmark/run.py $(OPTIONS)
+	deploy/dev/install.sh wrk valgrind nginx libnginx-mod-http-echo python3-cryptography
+	deploy/dev/benchmark/run.py $(OPTIONS)
 
 package: ## Build a .deb and a .tar.gz in .build/packages
-	deploy/scripts/package.sh
+	deploy/dev/package.sh
 
 release-check: ## Run all that CI leaves out, which takes hours; STEPS="worlds fuzz" runs only those
-	deploy/release-check.sh $(STEPS)
+	deploy/dev/release-check.sh $(STEPS)

@@ -329,7 +329,7 @@ let package = Package(
             swiftSettings: settings,
             plugins: ["CommitPlugin"]
         ),
-        .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/scripts/CommitPlugin"),
+        .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/dev/CommitPlugin"),
 
         // The laboratory.
         .target(

@@ -8,7 +8,7 @@
 #               nginx, Java, Go, Node, PHP, Prometheus and a browser.
 #   --long      Also run the slow tests, which take about an hour.
 #   --release   Run the clusters with an optimized wxkeeper, which takes another build.
-#   GROUP       Run only these groups; see deploy/scripts/run-tests.sh.
+#   GROUP       Run only these groups; see deploy/dev/run-tests.sh.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -34,11 +34,11 @@ for argument in "$@"; do
     esac
 done
 
-deploy/scripts/install.sh "${packages[@]}"
+deploy/dev/install.sh "${packages[@]}"
 if $is_release; then
-    deploy/scripts/build-release.sh
+    deploy/dev/build-release.sh
     export WXKEEPER_PROGRAM=$PWD/.build/release/wxkeeper
 fi
-deploy/scripts/build.sh --build-tests
+deploy/dev/build.sh --build-tests
 
-exec deploy/scripts/run-tests.sh "${groups[@]:-$default_groups}"
+exec deploy/dev/run-tests.sh "${groups[@]:-$default_groups}"

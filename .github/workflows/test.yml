@@ -28,7 +28,7 @@ jobs:
       - name: Let Git read the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
 
-      - run: deploy/scripts/install.sh
+      - run: deploy/dev/install.sh
 
       - name: Identify the compiler
         id: compiler
@@ -40,10 +40,10 @@ jobs:
           path: |
             .build
             Package.resolved
-          key: build-${{ steps.compiler.outputs.hash }}-${{ hashFiles('Package.swift', 'deploy/scripts/build.sh') }}
+          key: build-${{ steps.compiler.outputs.hash }}-${{ hashFiles('Package.swift', 'deploy/dev/build.sh') }}
           restore-keys: build-${{ steps.compiler.outputs.hash }}-
 
-      - run: deploy/scripts/build.sh --build-tests
+      - run: deploy/dev/build.sh --build-tests
 
       # An artifact loses the files' permissions unless they are in an archive.
       - name: Pack the programs
@@ -60,7 +60,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # deploy/scripts/run-tests.sh defines these.
+        # deploy/dev/run-tests.sh defines these.
         group: [computing, stores, storm, modules, cluster, callbacks, sdks, lint]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
@@ -78,5 +78,5 @@ jobs:
           name: test-programs
 
       - run: tar -xf programs.tar
-      - run: deploy/scripts/install.sh python3 nginx
-      - run: deploy/scripts/run-tests.sh ${{ matrix.group }}
+      - run: deploy/dev/install.sh python3 nginx
+      - run: deploy/dev/run-tests.sh ${{ matrix.group }}

@@ -2,7 +2,7 @@ import Testing
 
 /// Checks the deployment files that CI cannot run.
 ///
-/// `deploy/scripts/package-test.sh` runs the unit under systemd, but needs root.
+/// `deploy/dev/package-test.sh` runs the unit under systemd, but needs root.
 struct DeploymentTests {
     @Test func `the systemd unit can bind port 80`() throws {
         let unit = try Repository.text(of: "deploy/systemd/wxkeeper.service")

@@ -12,8 +12,8 @@ FROM swift:6.3-bookworm AS build
 WORKDIR /source
 COPY . .
 ARG WXKEEPER_COMMIT
-RUN deploy/scripts/package.sh \
-    && deploy/scripts/image-tree.sh .build/packages/wxkeeper_*.deb /tree \
+RUN deploy/dev/package.sh \
+    && deploy/dev/image-tree.sh .build/packages/wxkeeper_*.deb /tree \
     && mkdir /state
 
 # The other release artifacts: `docker build --target artifacts --output FOLDER`.

@@ -3,7 +3,7 @@ import Testing
 
 /// Starts this version on the data that each release has left behind.
 ///
-/// `deploy/scripts/record-sample.sh` records the samples. Never replace one that has been released.
+/// `deploy/dev/record-sample.sh` records the samples. Never replace one that has been released.
 @Suite(.serialized) struct UpgradeTests {
     private static let releases = ["1.0.0-rc.1"]
 

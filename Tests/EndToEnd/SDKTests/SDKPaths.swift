@@ -17,7 +17,7 @@ extension Trait where Self == ConditionTrait {
     static var needsSDKs: Self {
         .enabled(
             if: !SDKPaths.installation.isEmpty,
-            "run deploy/scripts/install-sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"
+            "run deploy/dev/install-sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"
         )
     }
 }

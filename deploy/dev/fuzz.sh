@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fuzzes the parsers of outside input with libFuzzer, which comes with the Swift toolchain. The targets are in FuzzTests.
 #
-#   deploy/scripts/fuzz.sh [SECONDS [TARGET...]]     Default: every target, for 60 seconds each.
+#   deploy/dev/fuzz.sh [SECONDS [TARGET...]]     Default: every target, for 60 seconds each.
 #
 # The corpus stays in .build/fuzz for the next run, and so does any input that crashes or hangs. To replay one:
 #
@@ -13,8 +13,8 @@ seconds=${1:-60}
 targets=("${@:2}")
 fuzzer=.build/debug/fuzzer
 
-deploy/scripts/install.sh
-WXKEEPER_FUZZ=1 deploy/scripts/build.sh --product fuzzer
+deploy/dev/install.sh
+WXKEEPER_FUZZ=1 deploy/dev/build.sh --product fuzzer
 if ((${#targets[@]} == 0)); then
     names=$("$fuzzer")
     mapfile -t targets <<<"$names"

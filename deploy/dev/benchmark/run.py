@@ -22,7 +22,7 @@ import speed
 import takeovers
 from servers import Failure
 
-REPOSITORY = Path(__file__).resolve().parents[2]
+REPOSITORY = Path(__file__).resolve().parents[3]
 PAGE = REPOSITORY / "docs/internals/performance.md"
 OUTPUT = REPOSITORY / ".build/benchmark"
 PARTS = ["cpu", "instructions", "latency", "takeovers", "pushes", "memory"]
@@ -85,12 +85,12 @@ def prepare_process():
 
 
 def build_program():
-    subprocess.run([REPOSITORY / "deploy/scripts/build-release.sh"], check=True)
+    subprocess.run([REPOSITORY / "deploy/dev/build-release.sh"], check=True)
     return REPOSITORY / ".build/release/wxkeeper"
 
 
 def build_lab():
-    subprocess.run([REPOSITORY / "deploy/scripts/build.sh", "--product", "wxkeeper-lab"], check=True)
+    subprocess.run([REPOSITORY / "deploy/dev/build.sh", "--product", "wxkeeper-lab"], check=True)
     return REPOSITORY / ".build/debug/wxkeeper-lab"
 
 

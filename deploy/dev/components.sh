@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Describes the third-party code in a release build. Run it on the machine that built the program.
 #
-#   deploy/scripts/components.sh sbom PROGRAM     Prints a CycloneDX SBOM for the program and its image.
-#   deploy/scripts/components.sh licenses         Prints the licences of all that is linked statically.
+#   deploy/dev/components.sh sbom PROGRAM     Prints a CycloneDX SBOM for the program and its image.
+#   deploy/dev/components.sh licenses         Prints the licences of all that is linked statically.
 #
 # A scanner would miss most of this, because it is linked in and the image has no package database. Both lists have
 # every Swift package that the build resolves, including a few that are not linked.
@@ -110,7 +110,7 @@ case ${1:-} in
 sbom) print_sbom ;;
 licenses) print_licenses ;;
 *)
-    echo "usage: deploy/scripts/components.sh sbom PROGRAM | licenses" >&2
+    echo "usage: deploy/dev/components.sh sbom PROGRAM | licenses" >&2
     exit 64
     ;;
 esac

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs groups of tests that are already built, and ends with a summary. A group that fails does not stop the others.
 #
-#   deploy/scripts/run-tests.sh GROUP...
+#   deploy/dev/run-tests.sh GROUP...
 #
 #   computing    The core, the simulated worlds and the repository's own rules.
 #   stores       The stores, against every kind of Redis.
@@ -55,10 +55,10 @@ run_group() {
     storm) run_tests --filter "$storm" ;;
     sdks)
         export WXKEEPER_SDKS=${WXKEEPER_SDKS:-$PWD/.build/sdks}
-        deploy/scripts/install-sdks.sh "$WXKEEPER_SDKS" && run_tests --filter "$sdks"
+        deploy/dev/install-sdks.sh "$WXKEEPER_SDKS" && run_tests --filter "$sdks"
         ;;
-    lint) swift format lint --strict --recursive Package.swift Sources Tests deploy && deploy/scripts/lint-deployment.sh ;;
-    costs) deploy/scripts/install.sh wrk && WXKEEPER_COSTS=1 run_tests --no-parallel --filter "$costs" ;;
+    lint) swift format lint --strict --recursive Package.swift Sources Tests deploy && deploy/dev/lint-deployment.sh ;;
+    costs) deploy/dev/install.sh wrk && WXKEEPER_COSTS=1 run_tests --no-parallel --filter "$costs" ;;
     esac
 }
 

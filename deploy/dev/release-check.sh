@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the checks that CI leaves out. A step that fails does not stop the others.
 #
-#   deploy/release-check.sh [--skip-build] [STEP...]     Default: every step.
+#   deploy/dev/release-check.sh [--skip-build] [STEP...]     Default: every step.
 #
 #   STEP            MINUTES     on two cores; those marked * are CPU-bound, and the others mostly wait
 #   build           15 *        The release build, the laboratory and the tests. Other steps run it if they need it.
@@ -26,7 +26,7 @@
 # To run steps side by side, run `build` first, and then start each with --skip-build. The logs and the summary are in
 # .build/release-check. The summary has every step's latest result and its commit, and names any test that was skipped.
 set -uo pipefail
-cd "$(dirname "$0")/.." || exit
+cd "$(dirname "$0")/../.." || exit
 
 all_steps=(
     build modules cluster callbacks sdks costs worlds drills drills-nginx drills-tcp storm storm-sentinel storm-cluster
@@ -42,9 +42,9 @@ export WXKEEPER_PROGRAM=$PWD/.build/release/wxkeeper
 run_step() {
     case $1 in
     build) build ;;
-    modules) WXKEEPER_LONG=1 deploy/scripts/run-tests.sh computing stores modules ;;
-    cluster | callbacks | sdks) WXKEEPER_LONG=1 deploy/scripts/run-tests.sh "$1" ;;
-    costs) deploy/scripts/run-tests.sh costs ;;
+    modules) WXKEEPER_LONG=1 deploy/dev/run-tests.sh computing stores modules ;;
+    cluster | callbacks | sdks) WXKEEPER_LONG=1 deploy/dev/run-tests.sh "$1" ;;
+    costs) deploy/dev/run-tests.sh costs ;;
     worlds) run_worlds ;;
     drills) run_drills --report "$logs/$1.html" ;;
     drills-nginx) run_drills --report "$logs/$1.html" --balancer nginx --tls ;;
@@ -52,19 +52,19 @@ run_step() {
     storm) run_storm ;;
     storm-sentinel) run_storm --sentinel ;;
     storm-cluster) run_storm --redis-cluster ;;
-    package) deploy/scripts/package.sh "$WXKEEPER_PROGRAM" && deploy/scripts/package-test.sh ;;
-    tsan) deploy/scripts/sanitizers.sh thread ;;
-    asan) deploy/scripts/sanitizers.sh address ;;
-    leaks) deploy/scripts/sanitizers.sh leaks ;;
-    fuzz) deploy/scripts/fuzz.sh 30 ;;
+    package) deploy/dev/package.sh "$WXKEEPER_PROGRAM" && deploy/dev/package-test.sh ;;
+    tsan) deploy/dev/sanitizers.sh thread ;;
+    asan) deploy/dev/sanitizers.sh address ;;
+    leaks) deploy/dev/sanitizers.sh leaks ;;
+    fuzz) deploy/dev/fuzz.sh 30 ;;
     esac
 }
 
 build() {
-    deploy/scripts/install.sh python3 wrk &&
-        deploy/scripts/install-sdks.sh .build/sdks &&
-        deploy/scripts/build-release.sh &&
-        deploy/scripts/build.sh --build-tests
+    deploy/dev/install.sh python3 wrk &&
+        deploy/dev/install-sdks.sh .build/sdks &&
+        deploy/dev/build-release.sh &&
+        deploy/dev/build.sh --build-tests
 }
 
 run_worlds() {
@@ -90,7 +90,7 @@ needs_build() {
 # Runs a step, unless it would test the programs of another commit.
 run_step_if_built() {
     if needs_build "$1" && ! grep --quiet --no-messages "^ok $commit " "$logs/build.result"; then
-        echo "the build step has not passed for commit $commit; run: deploy/release-check.sh build"
+        echo "the build step has not passed for commit $commit; run: deploy/dev/release-check.sh build"
         return 1
     fi
     run_step "$1"

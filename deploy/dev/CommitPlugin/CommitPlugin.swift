@@ -5,7 +5,7 @@ import PackagePlugin
 @main struct CommitPlugin: BuildToolPlugin {
     func createBuildCommands(context: PluginContext, target: any Target) throws -> [Command] {
         let package = context.package.directoryURL
-        let script = package.appending(path: "deploy/scripts/record-commit.sh")
+        let script = package.appending(path: "deploy/dev/record-commit.sh")
         let output = context.pluginWorkDirectoryURL.appending(path: "Commit")
 
         let neededVariables = ["PATH", "HOME", "WXKEEPER_COMMIT"]

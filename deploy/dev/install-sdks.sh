@@ -2,7 +2,7 @@
 # Installs what SDKTests needs: Java, Go, Node, PHP, nginx, Prometheus and a browser from the distribution, and a Python
 # environment with the SDKs, schemathesis and Playwright in FOLDER. Run the tests with WXKEEPER_SDKS=FOLDER.
 set -euo pipefail
-folder=$(realpath --canonicalize-missing "${1:?usage: deploy/scripts/install-sdks.sh FOLDER}")
+folder=$(realpath --canonicalize-missing "${1:?usage: deploy/dev/install-sdks.sh FOLDER}")
 cd "$(dirname "$0")/../.."
 requirements=Tests/EndToEnd/SDKTests/Programs/requirements.txt
 
@@ -11,10 +11,10 @@ if [[ -e $folder && ! -e $folder/pyvenv.cfg ]]; then
     echo "$folder exists and is not a Python environment; choose another folder" >&2
     exit 64
 fi
-deploy/scripts/install.sh python3-venv
+deploy/dev/install.sh python3-venv
 
 # apt and pip run side by side.
-deploy/scripts/install.sh php-cli php-curl default-jdk-headless golang-go nodejs nginx iproute2 chromium \
+deploy/dev/install.sh php-cli php-curl default-jdk-headless golang-go nodejs nginx iproute2 chromium \
     nutcracker fonts-wqy-microhei &
 apt_job=$!
 
@@ -25,4 +25,4 @@ if ! cmp --silent "$requirements" "$folder/requirements.txt"; then
     cp "$requirements" "$folder/requirements.txt"
 fi
 wait "$apt_job"
-deploy/scripts/install-prometheus.sh
+deploy/dev/install-prometheus.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the in-process tests under a sanitizer. Each needs a full build: about ten minutes and several gigabytes.
 #
-#   deploy/scripts/sanitizers.sh [thread|address|leaks]...     Default: all three.
+#   deploy/dev/sanitizers.sh [thread|address|leaks]...     Default: all three.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -16,14 +16,14 @@ run_tests() {
     local sanitizer=$1 modules=$2 preloaded_library=${3:-}
     local options=(--sanitize "$sanitizer" --scratch-path ".build/$sanitizer")
 
-    deploy/scripts/build.sh --build-tests -Xswiftc -gline-tables-only "${options[@]}"
+    deploy/dev/build.sh --build-tests -Xswiftc -gline-tables-only "${options[@]}"
     LD_PRELOAD=$preloaded_library timeout --signal=KILL 60m \
         swift test --skip-build --disable-xctest "${options[@]}" --filter "^($modules)Tests\."
 }
 
 find_races() {
     local library=$PWD/.build/mutex-for-tsan.so
-    clang -O1 -Wall -Werror -shared -fPIC -o "$library" deploy/scripts/mutex-for-tsan.c
+    clang -O1 -Wall -Werror -shared -fPIC -o "$library" deploy/dev/mutex-for-tsan.c
     TSAN_OPTIONS=halt_on_error=1 run_tests thread "$server_modules|WeChatAPI" "$library"
 }
 
@@ -44,7 +44,7 @@ if (($# == 0)); then
     set -- thread address leaks
 fi
 
-deploy/scripts/install.sh
+deploy/dev/install.sh
 mkdir -p .build
 for name in "$@"; do
     case $name in

@@ -2,10 +2,10 @@
 # Saves what the debug build writes to its state directory and to Redis, as Tests/Samples/VERSION.tar.gz. UpgradeTests
 # starts later versions on this data. Run it for each release that changes what is stored, and keep the older samples.
 #
-#   deploy/scripts/record-sample.sh [PORT]     Uses PORT and the next two. Default: 21300.
+#   deploy/dev/record-sample.sh [PORT]     Uses PORT and the next two. Default: 21300.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-deploy/scripts/install.sh faketime jq
+deploy/dev/install.sh faketime jq
 
 PATH=$PWD/.build/debug:$PATH
 sample=$PWD/Tests/Samples/$(wxkeeper --version).tar.gz

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests the packages and the image's files on a minimal Debian 12 with systemd, in a container. Uses sudo.
 #
-#   deploy/scripts/package-test.sh [FOLDER]     Default: .build/packages, where package.sh puts them.
+#   deploy/dev/package-test.sh [FOLDER]     Default: .build/packages, where package.sh puts them.
 set -euo pipefail
 if ((EUID != 0)); then
     exec sudo env "PATH=$PATH:/usr/sbin" "$0" "$@"
@@ -48,12 +48,12 @@ wait_for_boot() {
     done
 }
 
-deploy/scripts/install.sh debootstrap systemd-container
+deploy/dev/install.sh debootstrap systemd-container
 if [[ ! -e $debian/complete ]]; then
     download_debian
 fi
 
-cp -a "$debian/." deploy/scripts/package-test-inside.sh deploy/scripts/image-tree.sh "$root"
+cp -a "$debian/." deploy/dev/package-test-inside.sh deploy/dev/image-tree.sh "$root"
 cp "$packages"/wxkeeper_*.deb "$root/package.deb"
 cp "$packages"/wxkeeper-*-linux-*.tar.gz "$root/package.tar.gz"
 "${nspawn[@]}" sh -c 'apt-get update -qq && apt-get install -y -qq /package.deb' >/dev/null

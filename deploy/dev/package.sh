@@ -3,7 +3,7 @@
 # 24.04), libcurl, OpenSSL 3, SQLite and expat. Swift's runtime and BoringSSL are linked in, so their fixes need a new
 # build.
 #
-#   deploy/scripts/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
+#   deploy/dev/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
 #
 # PROGRAM must have been built in this checkout, because the SBOM describes the local dependencies.
 set -euo pipefail
@@ -73,12 +73,12 @@ make_debian_package() {
     install -D "$program" "$root/usr/bin/wxkeeper"
     install -D --mode=644 deploy/systemd/wxkeeper.service "$root/usr/lib/systemd/system/wxkeeper.service"
     copy_documents "$root/usr/share/doc/wxkeeper"
-    install --mode=644 deploy/scripts/package/copyright "$root/usr/share/doc/wxkeeper/"
+    install --mode=644 deploy/dev/package/copyright "$root/usr/share/doc/wxkeeper/"
     install_completion bash "$root/usr/share/bash-completion/completions/wxkeeper"
     install_completion zsh "$root/usr/share/zsh/vendor-completions/_wxkeeper"
     install_completion fish "$root/usr/share/fish/vendor_completions.d/wxkeeper.fish"
 
-    install -D --target-directory "$root/DEBIAN" deploy/scripts/package/debian/*
+    install -D --target-directory "$root/DEBIAN" deploy/dev/package/debian/*
     libraries=$(print_library_dependencies)
     cat >"$root/DEBIAN/control" <<CONTROL
 Package: wxkeeper
@@ -100,9 +100,9 @@ CONTROL
     dpkg-deb --root-owner-group -Zxz --build "$root" "$packages/wxkeeper_${version}_$architecture.deb" >/dev/null
 }
 
-deploy/scripts/install.sh dpkg-dev binutils jq libicu-dev
+deploy/dev/install.sh dpkg-dev binutils jq libicu-dev
 if [[ -z $given_program ]]; then
-    deploy/scripts/build-release.sh
+    deploy/dev/build-release.sh
 fi
 
 rm -rf "$packages"
@@ -112,8 +112,8 @@ check_contents
 
 version=$("$program" --version)
 architecture=$(dpkg --print-architecture)
-deploy/scripts/components.sh licenses >"$work/THIRD-PARTY-LICENSES"
-deploy/scripts/components.sh sbom "$program" >"$work/sbom.cdx.json"
+deploy/dev/components.sh licenses >"$work/THIRD-PARTY-LICENSES"
+deploy/dev/components.sh sbom "$program" >"$work/sbom.cdx.json"
 cp "$work/sbom.cdx.json" "$packages/wxkeeper-$version-$architecture.cdx.json"
 make_archive
 make_debian_package

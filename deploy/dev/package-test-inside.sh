@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The part of deploy/scripts/package-test.sh that runs in the container, where /package.deb has just been installed.
+# The part of deploy/dev/package-test.sh that runs in the container, where /package.deb has just been installed.
 set -euo pipefail
 trap 'journalctl --no-pager --unit wxkeeper --unit image --lines 40; echo "failed at line $LINENO"' ERR
 config=/etc/wxkeeper/wxkeeper.yaml
