@@ -1,4 +1,4 @@
-# Three nodes behind one Service. Bring your own Redis (docs/redis.md), and edit wxkeeper.yaml. No image is published:
+# Three nodes behind one Service. Bring your own Redis (docs/reference/redis.md), and edit wxkeeper.yaml. No image is published:
 # build it (docs/reference/install.md), push it to your registry, and set newName below. Put the AppSecret into a file
 # named appsecret, then:
 #

@@ -154,7 +154,7 @@ import Testing
     // MARK: Permissions
 
     private func documentedACL() throws -> [String] {
-        let lines = try readFile(repositoryPath + "/docs/redis.md").split(separator: "\n")
+        let lines = try readFile(repositoryPath + "/docs/reference/redis.md").split(separator: "\n")
         let line = try #require(lines.first { $0.hasPrefix("ACL SETUSER keeper ") })
         return line.split(separator: " ").map(String.init)
     }

@@ -71,7 +71,7 @@ func inspect(
 
 /// Returns the documented `ACL SETUSER` command for a user.
 func documentedACL(for user: String) throws -> RedisCommand {
-    let lines = try readFile(repositoryPath + "/docs/redis.md").split(separator: "\n")
+    let lines = try readFile(repositoryPath + "/docs/reference/redis.md").split(separator: "\n")
     let command = lines.filter { $0.hasPrefix("ACL SETUSER \(user) ") }.joined()
     return command.replacing("{prod}", with: "{test}").components(separatedBy: " ")
 }

@@ -252,8 +252,8 @@ extension StoreError {
                 zh: "Redis 禁用了\(feature)需要的命令"
             )
             advice = Localized(
-                en: "allow all the commands in the ACL rule in docs/redis.md",
-                zh: "请按 docs/zh/redis.md 里的 ACL 开放命令"
+                en: "allow all the commands in the ACL rule in docs/reference/redis.md",
+                zh: "请按 docs/zh/reference/redis.md 里的 ACL 开放命令"
             )
         case .rejected(.file(.diskFull, let path, _)):
             summary = Localized(

@@ -170,8 +170,8 @@ extension StoreRejection.RedisReason {
                     zh: "Redis 用户权限不足\(optional: command, prefix: "，不能执行 ")（NOPERM）"
                 ),
                 advice: Localized(
-                    en: "run the ACL SETUSER command in docs/redis.md",
-                    zh: "请执行 docs/zh/redis.md 中的 ACL SETUSER 命令"
+                    en: "run the ACL SETUSER command in docs/reference/redis.md",
+                    zh: "请执行 docs/zh/reference/redis.md 中的 ACL SETUSER 命令"
                 ),
                 consequence: .renewalHalted
             )
@@ -291,11 +291,11 @@ extension StoreRejection.RedisReason {
                     en: """
                         enable the command under its original name, including in Lua scripts. If your managed Redis \
                         has no such setting, ask the provider or use a standard instance without a proxy. See \
-                        docs/redis.md for the required commands
+                        docs/reference/redis.md for the required commands
                         """,
                     zh: """
                         请开放该命令，不要重命名，并允许在 Lua 脚本中调用。\
-                        如果云 Redis 没有这项设置，请联系云厂商，或改用不带代理的标准版实例。所需命令见 docs/zh/redis.md
+                        如果云 Redis 没有这项设置，请联系云厂商，或改用不带代理的标准版实例。所需命令见 docs/zh/reference/redis.md
                         """
                 ),
                 consequence: .renewalHalted
@@ -311,11 +311,11 @@ extension StoreRejection.RedisReason {
                 advice: Localized(
                     en: """
                         run `wxkeeper check --live --config FILE` to see the original error. A managed Redis must \
-                        allow Lua scripts and the commands listed in docs/redis.md
+                        allow Lua scripts and the commands listed in docs/reference/redis.md
                         """,
                     zh: """
                         请根据 Redis 的原始报错排查（见 `wxkeeper check --live --config FILE` 的输出）。\
-                        云 Redis 必须允许执行 Lua 脚本，并开放 docs/zh/redis.md 中列出的命令
+                        云 Redis 必须允许执行 Lua 脚本，并开放 docs/zh/reference/redis.md 中列出的命令
                         """
                 ),
                 consequence: .renewalHalted

@@ -3,7 +3,7 @@ import Storage
 
 /// The names of a cluster's keys.
 ///
-/// `docs/redis.md` describes their contents.
+/// `docs/reference/redis.md` describes their contents.
 struct RedisKeys: Sendable {
     let prefix: String
 

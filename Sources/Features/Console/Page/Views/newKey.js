@@ -1,5 +1,5 @@
 // Shows a new key once, with code snippets that use it. They follow docs/reference/gateway.md and
-// docs/reference/sdk.md.
+// docs/guides/sdk.md.
 
 import { closeButton, dialog, pendingNotice, showDialog } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
@@ -167,8 +167,8 @@ function hookSnippets({ url, key, appid }) {
 
 function hookSnippet(language, file, lines) {
   const note = t(
-    `Copy the class from docs/examples/${file}. docs/reference/sdk.md shows how to hook it into each SDK.`,
-    `需要复制 docs/examples/${file}。接入各 SDK 的方法见 docs/zh/reference/sdk.md。`,
+    `Copy the class from docs/examples/${file}. docs/guides/sdk.md shows how to hook it into each SDK.`,
+    `需要复制 docs/examples/${file}。接入各 SDK 的方法见 docs/zh/guides/sdk.md。`,
   );
   return { name: t(`${language}: get the token`, `${language}：获取 token`), lines, note };
 }
