@@ -33,11 +33,6 @@ if isMeasuringCoverage {
     ]
 }
 
-/// The settings of the modules that run inside the simulation.
-///
-/// Its tests simulate days of cluster time, which takes minutes without optimization. Remove `-O` to use a debugger.
-let optimizedSettings = settings + [.unsafeFlags(["-O"], .when(configuration: .debug))]
-
 extension Target.Dependency {
     static let argumentParser: Self = .product(name: "ArgumentParser", package: "swift-argument-parser")
     static let grdb: Self = .product(name: "GRDB", package: "GRDB.swift")
@@ -66,83 +61,57 @@ let package = Package(
         .executable(name: "wxkeeper", targets: ["wxkeeper"]),
         .executable(name: "wxkeeper-lab", targets: ["wxkeeper-lab"]),
     ],
+    // Exact versions, so that a tag determines what ships.
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0", traits: []),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.2"),
+        .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0", traits: []),
+        .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
+        .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
         // TLSClientContext calls `_makeSSLClientHandler`, and underscored API may change in a minor release.
-        .package(url: "https://github.com/apple/swift-nio-ssl", .upToNextMinor(from: "2.37.6")),
-        .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
-        .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
-        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
-        .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
-    ],
-    // Each target lists exactly what it imports, and imports only targets that come before it.
-    targets: [
-        // Libraries, which know nothing of WeChat or tokens.
-        .systemLibrary(name: "CCrypto", path: "Sources/Libraries/CCrypto", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CCurl", path: "Sources/Libraries/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
-        .systemLibrary(name: "CExpat", path: "Sources/Libraries/CExpat", providers: [.apt(["libexpat1-dev"])]),
-        .systemLibrary(name: "CHiredis", path: "Sources/Libraries/CHiredis", providers: [.apt(["libhiredis-dev"])]),
-        .systemLibrary(name: "CLibYAML", path: "Sources/Libraries/CLibYAML", providers: [.apt(["libyaml-dev"])]),
-        .systemLibrary(name: "CLinux", path: "Sources/Libraries/CLinux"),
-        .target(
-            name: "Basics",
-            dependencies: ["CCrypto"],
-            path: "Sources/Libraries/Basics",
-            swiftSettings: optimizedSettings
-        ),
-        .target(
-            name: "Certificates",
-            dependencies: ["Basics", "CCrypto", .nioCore, .nioSSL],
-            path: "Sources/Libraries/Certificates",
-            swiftSettings: settings
-        ),
-        .target(
-            name: "CurlClient",
-            dependencies: ["Basics", "CCurl"],
-            path: "Sources/Libraries/CurlClient",
-            swiftSettings: settings
-        ),
-        .target(
-            name: "Threads",
-            dependencies: ["CLinux", .nioCore, .nioPosix],
-            path: "Sources/Libraries/Threads",
-            swiftSettings: settings
-        ),
+        .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
+        .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
+        .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
+        .package(url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1", traits: []),
+        .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
+        .package(url: "https://github.com/swiftlang/swift-subprocess", exact: "1.0.2", traits: []),
+    ]
+)
+
+/// The targets, by parent folder. Each lists exactly what it imports, and imports only targets that come before it.
+let folders: KeyValuePairs<String, [Target]> = [
+    // Libraries, which know nothing of WeChat or tokens.
+    "Sources/Libraries": [
+        .systemLibrary(name: "CCrypto", providers: [.apt(["libssl-dev"])]),
+        .systemLibrary(name: "CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+        .systemLibrary(name: "CExpat", providers: [.apt(["libexpat1-dev"])]),
+        .systemLibrary(name: "CHiredis", providers: [.apt(["libhiredis-dev"])]),
+        .systemLibrary(name: "CLibYAML", providers: [.apt(["libyaml-dev"])]),
+        .systemLibrary(name: "CLinux"),
+        .target(name: "Basics", dependencies: ["CCrypto"]),
+        .target(name: "Certificates", dependencies: ["Basics", "CCrypto", .nioCore, .nioSSL]),
+        .target(name: "CurlClient", dependencies: ["Basics", "CCurl"]),
+        .target(name: "Threads", dependencies: ["CLinux", .nioCore, .nioPosix]),
         .target(
             name: "RedisClient",
-            dependencies: ["Basics", "Certificates", "CHiredis", "Threads", .nioCore, .nioPosix, .nioSSL],
-            path: "Sources/Libraries/RedisClient",
-            swiftSettings: settings
+            dependencies: ["Basics", "Certificates", "CHiredis", "Threads", .nioCore, .nioPosix, .nioSSL]
         ),
+    ],
 
-        // The core, which decides about the lease and the tokens, and has the plain values that all other modules use.
-        .target(
-            name: "KeeperCore",
-            dependencies: ["Basics"],
-            path: "Sources/Cluster/KeeperCore",
-            swiftSettings: optimizedSettings
-        ),
+    // The core, which decides about the lease and the tokens, and has the plain values that all other modules use.
+    "Sources/Cluster": [
+        .target(name: "KeeperCore", dependencies: ["Basics"]),
+    ],
 
-        // The platform, which the cluster and the features share.
-        .target(
-            name: "Localization",
-            dependencies: ["Basics", "KeeperCore", .logging],
-            path: "Sources/Platform/Localization",
-            swiftSettings: settings
-        ),
+    // The platform, which the cluster and the features share.
+    "Sources/Platform": [
+        .target(name: "Localization", dependencies: ["Basics", "KeeperCore", .logging]),
         .target(
             name: "KeeperConfiguration",
             dependencies: [
                 "Basics", "Certificates", "CLibYAML", "KeeperCore", "Localization", "RedisClient", .logging,
                 .systemPackage,
-            ],
-            path: "Sources/Platform/KeeperConfiguration",
-            swiftSettings: settings
+            ]
         ),
         .target(
             name: "Storage",
@@ -150,23 +119,17 @@ let package = Package(
                 "Basics", "Certificates", "KeeperCore", "Localization", "RedisClient", "Threads", .grdb, .nioCore,
                 .nioPosix, .systemPackage,
             ],
-            path: "Sources/Platform/Storage",
-            resources: [.embedInCode("Redis/sweep.lua")],
-            swiftSettings: settings
+            resources: [.embedInCode("Redis/sweep.lua")]
         ),
         .target(
             name: "WeChatAPI",
-            dependencies: ["Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "Localization", "Storage"],
-            path: "Sources/Platform/WeChatAPI",
-            swiftSettings: settings
+            dependencies: ["Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "Localization", "Storage"]
         ),
         .target(
             name: "Alarms",
             dependencies: [
                 "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "Localization", "Threads", .logging,
-            ],
-            path: "Sources/Platform/Alarms",
-            swiftSettings: settings
+            ]
         ),
         .target(
             name: "HTTPServer",
@@ -174,60 +137,52 @@ let package = Package(
                 "Alarms", "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "Storage",
                 "Threads", .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioEmbedded, .nioExtras,
                 .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioPosix, .nioSSL, .nioTLS, .serviceLifecycle,
-            ],
-            path: "Sources/Platform/HTTPServer",
-            swiftSettings: settings
+            ]
         ),
+    ],
 
-        // The rest of the token cluster.
+    // The rest of the token cluster.
+    "Sources/Cluster": [
         .target(
             name: "KeeperStore",
             dependencies: [
                 "Basics", "Certificates", "KeeperCore", "Localization", "RedisClient", "Storage", "Threads", .logging,
                 .nioCore,
             ],
-            path: "Sources/Cluster/KeeperStore",
-            resources: [.embedInCode("Redis/scripts.lua")],
-            swiftSettings: settings
+            resources: [.embedInCode("Redis/scripts.lua")]
         ),
         .target(
             name: "KeeperRegistry",
             dependencies: [
                 "Alarms", "Basics", "KeeperConfiguration", "KeeperCore", "KeeperStore", "Localization", "Storage",
                 "Threads",
-            ],
-            path: "Sources/Cluster/KeeperRegistry",
-            swiftSettings: settings
+            ]
         ),
         .target(
             name: "KeeperNode",
             dependencies: [
                 "Alarms", "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperRegistry", "KeeperStore",
                 "Localization", "Storage", "Threads", "WeChatAPI", .logging, .nioCore,
-            ],
-            path: "Sources/Cluster/KeeperNode",
-            swiftSettings: settings
+            ]
         ),
         .target(
             name: "TokenAPI",
             dependencies: [
                 "Alarms", "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
                 "Storage", "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore, .logging,
-            ],
-            path: "Sources/Cluster/TokenAPI",
-            swiftSettings: settings
+            ]
         ),
+    ],
 
-        // The optional features.
+    // The optional features.
+    "Sources/Features": [
         .target(
             name: "CallLog",
             dependencies: [
                 "Alarms", "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
                 "RedisClient", "Storage", "Threads", .grdb, .httpTypes, .hummingbirdCore, .logging, .serviceLifecycle,
             ],
-            path: "Sources/Features/CallLog",
-            resources: [.embedInCode("Storage/traffic.lua")],
-            swiftSettings: settings
+            resources: [.embedInCode("Storage/traffic.lua")]
         ),
         .target(
             name: "Gateway",
@@ -235,9 +190,7 @@ let package = Package(
                 "Alarms", "Basics", "CallLog", "CurlClient", "HTTPServer", "KeeperConfiguration", "KeeperCore",
                 "KeeperNode", "Localization", "Storage", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore,
                 .logging, .nioCore, .nioPosix,
-            ],
-            path: "Sources/Features/Gateway",
-            swiftSettings: settings
+            ]
         ),
         .target(
             name: "Callbacks",
@@ -246,18 +199,14 @@ let package = Package(
                 "KeeperNode", "Localization", "RedisClient", "Storage", "Threads", .grdb, .httpTypes, .hummingbird,
                 .hummingbirdCore, .logging, .serviceLifecycle,
             ],
-            path: "Sources/Features/Callbacks",
-            resources: [.embedInCode("Storage/queue.lua")],
-            swiftSettings: settings
+            resources: [.embedInCode("Storage/queue.lua")]
         ),
         .target(
             name: "Admin",
             dependencies: [
                 "Basics", "CallLog", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
                 "Localization", "Storage", "WeChatAPI", .httpTypes, .hummingbird,
-            ],
-            path: "Sources/Features/Admin",
-            swiftSettings: settings
+            ]
         ),
         .target(
             name: "Console",
@@ -265,7 +214,6 @@ let package = Package(
                 "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
                 "Localization", "Storage", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore,
             ],
-            path: "Sources/Features/Console",
             resources: [
                 .embedInCode("Page/page.html"),
                 .embedInCode("Page/page.css"),
@@ -298,25 +246,20 @@ let package = Package(
                 .embedInCode("Page/Views/newKey.js"),
                 .embedInCode("Page/Views/nodes.js"),
                 .embedInCode("Page/Views/overview.js"),
-            ],
-            swiftSettings: settings
+            ]
         ),
-        .target(
-            name: "Drills",
-            dependencies: ["Basics", "CurlClient", "KeeperCore", "Localization", .unixSignals],
-            path: "Sources/Features/Drills",
-            swiftSettings: settings
-        ),
+        .target(name: "Drills", dependencies: ["Basics", "CurlClient", "KeeperCore", "Localization", .unixSignals]),
+    ],
 
-        // The wiring and the commands.
+    // The wiring and the commands.
+    "Sources": [
         .target(
             name: "KeeperServer",
             dependencies: [
                 "Admin", "Basics", "Callbacks", "CallLog", "Console", "Gateway", "HTTPServer", "KeeperNode",
                 "KeeperStore", "TokenAPI", .httpTypes, .hummingbirdCore, .logging,
             ],
-            resources: [.embedInCode("openapi.yaml")],
-            swiftSettings: settings
+            resources: [.embedInCode("openapi.yaml")]
         ),
         .executableTarget(
             name: "wxkeeper",
@@ -326,21 +269,21 @@ let package = Package(
                 "KeeperServer", "KeeperStore", "Localization", "RedisClient", "Storage", "Threads",
                 "WeChatAPI", .argumentParser, .logging, .nioCore, .nioPosix, .serviceLifecycle, .unixSignals,
             ],
-            swiftSettings: settings,
             plugins: ["CommitPlugin"]
         ),
-        .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/dev/CommitPlugin"),
+    ],
+    "deploy/dev": [
+        .plugin(name: "CommitPlugin", capability: .buildTool()),
+    ],
 
-        // The laboratory.
+    // The laboratory.
+    "Sources/Lab": [
         .target(
             name: "WeChatSimulator",
             dependencies: [
                 "Basics", "Certificates", "CurlClient", "KeeperCore", .httpTypes, .hummingbirdCore, .logging, .nioCore,
-                .nioPosix,
-                .nioSSL, .serviceLifecycle,
-            ],
-            path: "Sources/Lab/WeChatSimulator",
-            swiftSettings: settings
+                .nioPosix, .nioSSL, .serviceLifecycle,
+            ]
         ),
         .target(
             name: "ClusterLab",
@@ -348,44 +291,27 @@ let package = Package(
                 "Basics", "CurlClient", "Drills", "KeeperCore", "Localization", "WeChatSimulator", .nioCore, .nioPosix,
                 .subprocess, .systemPackage,
             ],
-            path: "Sources/Lab/ClusterLab",
             resources: [
                 .embedInCode("Drills/report.html"), .embedInCode("../../../deploy/haproxy/haproxy.cfg"),
                 .embedInCode("../../../deploy/nginx/nginx.conf"),
-            ],
-            swiftSettings: settings
+            ]
         ),
-        .target(
-            name: "ClusterSimulation",
-            dependencies: ["Basics", "KeeperCore"],
-            path: "Sources/Lab/ClusterSimulation",
-            swiftSettings: optimizedSettings
-        ),
+        .target(name: "ClusterSimulation", dependencies: ["Basics", "KeeperCore"]),
         .executableTarget(
             name: "wxkeeper-lab",
             dependencies: [
                 "Basics", "CallLog", "ClusterLab", "ClusterSimulation", "CurlClient", "Drills", "KeeperConfiguration",
                 "KeeperCore", "KeeperStore", "Localization", "Storage", "WeChatSimulator", .argumentParser, .logging,
                 .systemPackage, .unixSignals,
-            ],
-            path: "Sources/Lab/wxkeeper-lab",
-            swiftSettings: settings
+            ]
         ),
+    ],
 
-        // Tests.
-        .target(
-            name: "TestSupport",
-            dependencies: ["ClusterLab", .logging],
-            path: "Tests/Support/TestSupport",
-            swiftSettings: settings
-        ),
+    // Tests.
+    "Tests/Support": [
+        .target(name: "TestSupport", dependencies: ["ClusterLab", .logging]),
         // Fixtures that several test targets share. They are test targets too, so that they can use `@testable`.
-        .testTarget(
-            name: "NodeFixtures",
-            dependencies: ["Basics", "KeeperConfiguration", "KeeperCore"],
-            path: "Tests/Support/NodeFixtures",
-            swiftSettings: settings
-        ),
+        .testTarget(name: "NodeFixtures", dependencies: ["Basics", "KeeperConfiguration", "KeeperCore"]),
         .testTarget(
             name: "ServerFixtures",
             dependencies: [
@@ -393,50 +319,28 @@ let package = Package(
                 "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry", "KeeperServer", "Localization",
                 "Storage", "TestSupport", "WeChatAPI", "WeChatSimulator", .logging, .nioCore, .nioEmbedded, .nioHTTP1,
                 .nioPosix, .nioSSL, .serviceLifecycle,
-            ],
-            path: "Tests/Support/ServerFixtures",
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "StoreFixtures",
-            dependencies: ["Basics", "KeeperCore", "KeeperStore", "RedisClient", "Storage", "TestSupport"],
-            path: "Tests/Support/StoreFixtures",
-            swiftSettings: settings
+            dependencies: ["Basics", "KeeperCore", "KeeperStore", "RedisClient", "Storage", "TestSupport"]
         ),
+    ],
 
-        // One test target for each module, in the same folders.
-        .testTarget(
-            name: "BasicsTests",
-            dependencies: ["Basics"],
-            path: "Tests/Libraries/BasicsTests",
-            swiftSettings: settings
-        ),
-        .testTarget(
-            name: "CurlClientTests",
-            dependencies: ["Basics", "CurlClient", "TestSupport", "WeChatSimulator"],
-            path: "Tests/Libraries/CurlClientTests",
-            swiftSettings: settings
-        ),
-        .testTarget(
-            name: "RedisClientTests",
-            dependencies: ["RedisClient", "TestSupport", .nioCore, .nioPosix],
-            path: "Tests/Libraries/RedisClientTests",
-            swiftSettings: settings
-        ),
-        .testTarget(
-            name: "ThreadsTests",
-            dependencies: ["Threads"],
-            path: "Tests/Libraries/ThreadsTests",
-            swiftSettings: settings
-        ),
+    // One test target for each module, in the same folders.
+    "Tests/Libraries": [
+        .testTarget(name: "BasicsTests", dependencies: ["Basics"]),
+        .testTarget(name: "CurlClientTests", dependencies: ["Basics", "CurlClient", "TestSupport", "WeChatSimulator"]),
+        .testTarget(name: "RedisClientTests", dependencies: ["RedisClient", "TestSupport", .nioCore, .nioPosix]),
+        .testTarget(name: "ThreadsTests", dependencies: ["Threads"]),
+    ],
+    "Tests/Platform": [
         .testTarget(
             name: "AlarmsTests",
             dependencies: [
                 "Alarms", "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
                 "NodeFixtures", "TestSupport",
-            ],
-            path: "Tests/Platform/AlarmsTests",
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "HTTPServerTests",
@@ -444,90 +348,66 @@ let package = Package(
                 "Basics", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperServer", "Localization",
                 "ServerFixtures", "TestSupport", "TokenAPI", .nioCore, .nioEmbedded, .nioHTTP1, .nioSSL,
                 .serviceLifecycle,
-            ],
-            path: "Tests/Platform/HTTPServerTests",
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "KeeperConfigurationTests",
             dependencies: [
                 "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "RedisClient",
                 "TestSupport",
-            ],
-            path: "Tests/Platform/KeeperConfigurationTests",
-            swiftSettings: settings
+            ]
         ),
-        .testTarget(
-            name: "LocalizationTests",
-            dependencies: ["Localization"],
-            path: "Tests/Platform/LocalizationTests",
-            swiftSettings: settings
-        ),
-        .testTarget(
-            name: "StorageTests",
-            dependencies: ["Basics", "Storage"],
-            path: "Tests/Platform/StorageTests",
-            swiftSettings: settings
-        ),
+        .testTarget(name: "LocalizationTests", dependencies: ["Localization"]),
+        .testTarget(name: "StorageTests", dependencies: ["Basics", "Storage"]),
         .testTarget(
             name: "WeChatAPITests",
             dependencies: [
                 "Basics", "KeeperConfiguration", "KeeperCore", "Localization", "TestSupport", "WeChatAPI",
                 "WeChatSimulator",
-            ],
-            path: "Tests/Platform/WeChatAPITests",
-            swiftSettings: settings
+            ]
         ),
+    ],
+    "Tests/Cluster": [
         .testTarget(
             name: "KeeperCoreTests",
-            dependencies: ["Basics", "ClusterSimulation", "KeeperConfiguration", "KeeperCore", "TestSupport"],
-            path: "Tests/Cluster/KeeperCoreTests",
-            swiftSettings: settings
+            dependencies: ["Basics", "ClusterSimulation", "KeeperConfiguration", "KeeperCore", "TestSupport"]
         ),
         .testTarget(
             name: "KeeperNodeTests",
             dependencies: [
                 "Alarms", "Basics", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry", "KeeperStore",
                 "Localization", "NodeFixtures", "Storage", "TestSupport", "Threads", "WeChatAPI", "WeChatSimulator",
-            ],
-            path: "Tests/Cluster/KeeperNodeTests",
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "KeeperRegistryTests",
             dependencies: [
                 "Basics", "KeeperConfiguration", "KeeperCore", "KeeperRegistry", "KeeperStore", "RedisClient",
                 "Storage", "TestSupport",
-            ],
-            path: "Tests/Cluster/KeeperRegistryTests",
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "KeeperStoreTests",
             dependencies: [
                 "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperStore", "Localization",
                 "RedisClient", "Storage", "StoreFixtures", "TestSupport",
-            ],
-            path: "Tests/Cluster/KeeperStoreTests",
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "TokenAPITests",
             dependencies: [
                 "Basics", "Console", "HTTPServer", "KeeperCore", "KeeperServer", "Localization", "ServerFixtures",
                 "TestSupport", "TokenAPI", "WeChatAPI",
-            ],
-            path: "Tests/Cluster/TokenAPITests",
-            swiftSettings: settings
+            ]
         ),
+    ],
+    "Tests/Features": [
         .testTarget(
             name: "CallLogTests",
             dependencies: [
                 "Alarms", "Basics", "CallLog", "KeeperCore", "KeeperServer", "KeeperStore", "Localization",
                 "RedisClient", "ServerFixtures", "Storage", "StoreFixtures", "TestSupport",
-            ],
-            path: "Tests/Features/CallLogTests",
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "CallbacksTests",
@@ -535,86 +415,80 @@ let package = Package(
                 "Alarms", "Basics", "Callbacks", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
                 "KeeperServer", "KeeperStore", "RedisClient", "ServerFixtures", "Storage", "TestSupport", .nioCore,
                 .nioPosix,
-            ],
-            path: "Tests/Features/CallbacksTests",
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "ConsoleTests",
             dependencies: [
                 "Basics", "Console", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperServer",
                 "Localization", "ServerFixtures", "Storage", "TestSupport", .httpTypes, .hummingbirdCore, .nioHTTP1,
-            ],
-            path: "Tests/Features/ConsoleTests",
-            swiftSettings: settings
+            ]
         ),
-        .testTarget(
-            name: "DrillsTests",
-            dependencies: ["CurlClient", "Drills", "KeeperCore", "Localization"],
-            path: "Tests/Features/DrillsTests",
-            swiftSettings: settings
-        ),
+        .testTarget(name: "DrillsTests", dependencies: ["CurlClient", "Drills", "KeeperCore", "Localization"]),
         .testTarget(
             name: "GatewayTests",
             dependencies: [
                 "Alarms", "Basics", "CallLog", "CurlClient", "Gateway", "HTTPServer", "KeeperConfiguration",
                 "KeeperCore", "KeeperNode", "KeeperServer", "Localization", "ServerFixtures", "Storage", "TestSupport",
                 "WeChatSimulator", .nioCore,
-            ],
-            path: "Tests/Features/GatewayTests",
-            swiftSettings: settings
+            ]
         ),
-        .testTarget(
-            name: "ClusterSimulationTests",
-            dependencies: ["ClusterSimulation", "KeeperCore"],
-            path: "Tests/Lab/ClusterSimulationTests",
-            swiftSettings: settings
-        ),
+    ],
+    "Tests/Lab": [
+        .testTarget(name: "ClusterSimulationTests", dependencies: ["ClusterSimulation", "KeeperCore"]),
         .testTarget(
             name: "WeChatSimulatorTests",
-            dependencies: ["Basics", "CurlClient", "KeeperCore", "WeChatSimulator"],
-            path: "Tests/Lab/WeChatSimulatorTests",
-            swiftSettings: settings
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "WeChatSimulator"]
         ),
+    ],
+    "Tests": [
         .testTarget(
             name: "KeeperServerTests",
             dependencies: [
                 "HTTPServer", "KeeperConfiguration", "KeeperNode", "KeeperServer", "ServerFixtures", .httpTypes,
-            ],
-            swiftSettings: settings
+            ]
         ),
         .testTarget(
             name: "FuzzTests",
             dependencies: [
                 "Basics", "Callbacks", "CurlClient", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore",
                 "KeeperStore", "RedisClient", "WeChatAPI", .httpTypes, .nioCore,
-            ],
-            path: "Tests/FuzzTests",
-            swiftSettings: settings
+            ]
         ),
-        .testTarget(name: "TidyTests", dependencies: ["TestSupport"], swiftSettings: settings),
-        // These three run the built programs.
-        .testTarget(
-            name: "CommandTests",
-            dependencies: ["TestSupport", "WeChatSimulator"],
-            path: "Tests/EndToEnd/CommandTests",
-            swiftSettings: settings
-        ),
+        .testTarget(name: "TidyTests", dependencies: ["TestSupport"]),
+    ],
+
+    // These three run the built programs.
+    "Tests/EndToEnd": [
+        .testTarget(name: "CommandTests", dependencies: ["TestSupport", "WeChatSimulator"]),
         .testTarget(
             name: "ClusterTests",
-            dependencies: ["Basics", "CurlClient", "KeeperCore", "TestSupport", "WeChatSimulator"],
-            path: "Tests/EndToEnd/ClusterTests",
-            swiftSettings: settings
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "TestSupport", "WeChatSimulator"]
         ),
         .testTarget(
             name: "SDKTests",
             dependencies: ["Basics", "CurlClient", "KeeperCore", "TestSupport", "WeChatSimulator"],
-            path: "Tests/EndToEnd/SDKTests",
-            exclude: ["Programs"],
-            swiftSettings: settings
+            exclude: ["Programs"]
         ),
-    ]
-)
+    ],
+]
+
+for (folder, targets) in folders {
+    for target in targets {
+        target.path = "\(folder)/\(target.name)"
+    }
+    package.targets += targets
+}
+
+for target in package.targets where [.regular, .executable, .test].contains(target.type) {
+    target.swiftSettings = settings
+}
+
+// The tests of these modules simulate days of cluster time, which takes minutes without optimization. Remove `-O` to
+// use a debugger.
+for target in package.targets where ["Basics", "KeeperCore", "ClusterSimulation"].contains(target.name) {
+    target.swiftSettings = settings + [.unsafeFlags(["-O"], .when(configuration: .debug))]
+}
 
 // libFuzzer needs a program of its own, so FuzzTests becomes one. It cannot always be one, because it uses `@testable`,
 // which would break a release build.

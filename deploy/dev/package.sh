@@ -38,7 +38,7 @@ copy_documents() {
     # The source code is not packaged, so a link to it becomes its text followed by the path.
     # shellcheck disable=SC2016 # These are Perl's variables.
     find "$1" -name '*.md' -print0 | xargs --null perl -0777 -pi -e '
-        my $source = qr{Sources/(?!KeeperServer/openapi)|Tests/|\.github/|deploy/(?:scripts|benchmark|[\w-]+\.sh)};
+        my $source = qr{Sources/(?!KeeperServer/openapi)|Tests/|\.github/|deploy/(?:dev|[\w-]+\.sh)};
         s{ \[ ([^][]+) \] \( (?:\.\./)* ($source [^)]*) \) }{$1 (`$2`)}gx'
 }
 
