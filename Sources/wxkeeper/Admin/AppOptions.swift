@@ -46,8 +46,8 @@ struct AppOptions: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(
-            en: "Publish the token to Redis in these formats: seed, silenceper, wechatpy, wxjava-ma, wxjava-mp.",
-            zh: "按这些格式把 token 写入 Redis：seed、silenceper、wechatpy、wxjava-ma、wxjava-mp。"
+            en: "Publish the token to Redis in these formats: wch, silenceper, wechatpy, wxjava-ma, wxjava-mp.",
+            zh: "按这些格式把 token 写入 Redis：wch、silenceper、wechatpy、wxjava-ma、wxjava-mp。"
         )
     )
     var publish: [String] = []

@@ -46,7 +46,7 @@ import Testing
         (#"{"secret":"\#(appSecret)","base-url":"https://elsewhere.example"}"#, "base-url"),
         (#"{"secret":"\#(appSecret)","publish":[{"key":"somebody:else"}]}"#, "publish[0]"),
         // These Redis keys are already used by the app in the file.
-        (#"{"secret":"\#(appSecret)","publish":["seed"]}"#, "publish[0]"),
+        (#"{"secret":"\#(appSecret)","publish":["wch"]}"#, "publish[0]"),
         (#"{"secret":"\#(appSecret)","kind":"\#(hostileMarks)"}"#, "kind"),
     ])
     mutating func `an app cannot refer to resources that it does not own`(json: String, key: String) throws {
@@ -202,8 +202,8 @@ import Testing
         entries += try other.make(.rotate("shop")).entries
         entries += try other.make(.removeApp("wxnew")).entries
 
-        for seed: UInt64 in 0..<20 {
-            var generator = SplitMix64(seed: seed)
+        for wch: UInt64 in 0..<20 {
+            var generator = SplitMix64(wch: seed)
             var merged = try TestRegistry()
             merged.merge((entries + entries).shuffled(using: &generator))
 
@@ -260,7 +260,7 @@ import Testing
         var withoutMirrors = file.configuration
         withoutMirrors.apps[0].mirrors = []
         fixture.registry.setFile(withoutMirrors)
-        try fixture.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","publish":["seed"]}"#))
+        try fixture.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","publish":["wch"]}"#))
 
         fixture.registry.setFile(file.configuration)
 

@@ -15,7 +15,7 @@ func makeConfiguration(extraApps: String = "", extraClients: String = "") throws
         yaml: """
             cluster: { redis: "redis://localhost", secret: { value: the-secret-of-the-cluster } }
             node: { id: a }
-            apps: [{ appid: wxfile, secret: { value: \(appSecret) }, publish: [seed] }, \(extraApps)]
+            apps: [{ appid: wxfile, secret: { value: \(appSecret) }, publish: [wch] }, \(extraApps)]
             clients: [
               { id: filed, key: { value: \(fileKey) }, apps: all },
               { id: root, key: { value: \(rootKey) }, can: [admin] }, \(extraClients)]

@@ -57,7 +57,7 @@ import WeChatSimulator
     @Test func ticketsMirrorsAndHistorySurviveAFailover() async throws {
         try await withCluster {
             $0.leaseTTL = .seconds(3)
-            $0.apps = [LabApp(stable, settings: "tickets: [jsapi], publish: [seed]")]
+            $0.apps = [LabApp(stable, settings: "tickets: [jsapi], publish: [wch]")]
         } do: { cluster in
             let firstToken = try await cluster.token(of: stable)
             try await waitForTicketHistoryAndMirror(of: firstToken, in: cluster)
@@ -76,7 +76,7 @@ import WeChatSimulator
                 end
             end
             """
-        let publishEverywhere = "publish: [seed, wxjava-mp, wxjava-ma, silenceper, wechatpy, { key: k }]"
+        let publishEverywhere = "publish: [wch, wxjava-mp, wxjava-ma, silenceper, wechatpy, { key: k }]"
 
         try await withCluster {
             $0.apps = [LabApp(stable, settings: publishEverywhere)]
@@ -182,7 +182,7 @@ import WeChatSimulator
             let secret = String(repeating: "a1", count: 16)
             cluster.wechat.put(SimulatedApp(id: "wxadded", secret: secret))
             try await cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~wxkeeper:*")
-            let settings = #"{"secret":"\#(secret)","publish":["seed"]}"#
+            let settings = #"{"secret":"\#(secret)","publish":["wch"]}"#
             try await cluster.admin(0).send("PUT", "/admin/apps/wxadded", json: settings)
             try await eventually(node.http, shows: "mirror-write-failed")
 
@@ -191,11 +191,11 @@ import WeChatSimulator
         }
     }
 
-    @Test(arguments: [(stable, "wxunknown"), ("[seed]", "[]")])
+    @Test(arguments: [(stable, "wxunknown"), ("[wch]", "[]")])
     func aTokenIsDeletedFromAKeyThatItsAppNoLongerPublishes(old: String, new: String) async throws {
         try await withCluster {
             $0.nodes = 1
-            $0.apps = [LabApp(stable, settings: "publish: [seed]")]
+            $0.apps = [LabApp(stable, settings: "publish: [wch]")]
         } do: { cluster in
             let countKeys = { try await cluster.redis.run("EXISTS", "WCH_access_token", "WCH_expires_in") }
             try await eventually("the token is published") { try await countKeys() == "2" }

@@ -170,7 +170,7 @@ import WeChatSimulator
     private func expectFailure(naming command: String, redisArguments: [String], reply: Regex<Substring>) async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(redisArguments, in: machine.sandbox)
-            try machine.configure(app: "publish: [seed]", clusterSection(redis))
+            try machine.configure(app: "publish: [wch]", clusterSection(redis))
 
             let result = try await machine.run(liveCheck)
 

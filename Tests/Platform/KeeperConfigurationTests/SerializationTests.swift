@@ -14,7 +14,7 @@ import Testing
     private static let apps = [
         """
         {"appid": "wx1", "name": "Shop", "secret": "the-SECRET-of-the-app", "kind": "mini-program", "api": "classic",
-         "tickets": ["jsapi"], "js-domains": ["a.example"], "drop-in": "appsecret", "publish": ["wechatpy", "seed"],
+         "tickets": ["jsapi"], "js-domains": ["a.example"], "drop-in": "appsecret", "publish": ["wechatpy", "wch"],
          "callback": {"mode": "safe", "token": "SECRET1", "aes-key": "\(aesKey)", "subscribers": [
            {"id": "a", "url": "http://10.0.0.1/wx?k=SECRET", "replies": "true", "types": ["text"], "mode": "safe",
             "token": "SECRET2", "aes-key": "\(ownAESKey)"},

@@ -53,10 +53,10 @@ import Testing
     }
 
     @Test(arguments: [
-        (cluster("redis://h") + app("publish: [seed, { key: WCH_access_token }]"), "conflicts with apps[0].publish[0]"),
+        (cluster("redis://h") + app("publish: [wch, { key: WCH_access_token }]"), "conflicts with apps[0].publish[0]"),
         (cluster("redis://h") + app("publish: [{ key: 'wxkeeper:x' }]"), "not matching wxkeeper:"),
-        (cluster("redis+cluster://h") + app("publish: [seed]"), "not supported with Redis Cluster"),
-        (app("publish: [seed]"), "only with cluster.redis"),
+        (cluster("redis+cluster://h") + app("publish: [wch]"), "not supported with Redis Cluster"),
+        (app("publish: [wch]"), "only with cluster.redis"),
         (app("kind: wecom"), "corpid"),
         (app("callback: { token: { value: abc } }"), "aes-key"),
         (app("callback: { token: { value: abc }, aes-key: { env: S } }"), "43 letters and digits"),

@@ -12,7 +12,7 @@ package struct LabApp: Sendable {
     ///
     /// `corporation` applies only to WeCom apps.
     ///
-    /// `settings` holds extra YAML fields, such as `tickets: [jsapi], publish: [seed]`.
+    /// `settings` holds extra YAML fields, such as `tickets: [jsapi], publish: [wch]`.
     package init(
         _ id: String,
         _ type: TokenType = .stable,

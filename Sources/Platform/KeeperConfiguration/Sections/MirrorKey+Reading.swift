@@ -24,7 +24,7 @@ extension MirrorKey {
 
     /// Programs whose Redis keys we know, so that a mirror for them can be configured by name.
     private enum Preset: String, CaseIterable {
-        case seed
+        case wch
         case silenceper
         case wechatpy
         case wxJavaMiniProgram = "wxjava-ma"
@@ -33,7 +33,7 @@ extension MirrorKey {
         /// Returns the Redis keys in which the program looks for an app's token.
         func keys(of app: AppID) -> [MirrorKey] {
             switch self {
-            case .seed:
+            case .wch:
                 [MirrorKey("WCH_access_token", .token), MirrorKey("WCH_expires_in", .end(marginSeconds: 120))]
             case .silenceper:
                 [MirrorKey("gowechat_officialaccount__access_token_\(app)", .token)]

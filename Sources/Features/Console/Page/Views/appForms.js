@@ -95,7 +95,7 @@ function advancedAppFields({ "js-domains": domains, "drop-in": dropIn, publish }
   ];
   const deleteSecret = ["yes", t("Delete it", "删除"), t("Logins will stop working", "删除后用户将无法登录")];
   // The app's own mirrors come first, so that saving does not reorder them.
-  const presets = new Set([...publish ?? [], "seed", "silenceper", "wechatpy", "wxjava-ma", "wxjava-mp"]);
+  const presets = new Set([...publish ?? [], "wch", "silenceper", "wechatpy", "wxjava-ma", "wxjava-mp"]);
   const mirrors = [...presets].map(name => [name, name]);
   const mirrorsHint = t(
     "Also writes the unencrypted token to the Redis keys that these programs read.",
