@@ -78,7 +78,9 @@ let package = Package(
     ]
 )
 
-/// The targets, by parent folder. Each lists exactly what it imports, and imports only targets that come before it.
+/// The targets, by parent folder.
+///
+/// Each lists exactly what it imports, and imports only targets that come before it.
 let folders: KeyValuePairs<String, [Target]> = [
     // Libraries, which know nothing of WeChat or tokens.
     "Sources/Libraries": [

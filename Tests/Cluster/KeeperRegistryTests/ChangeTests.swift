@@ -202,8 +202,8 @@ import Testing
         entries += try other.make(.rotate("shop")).entries
         entries += try other.make(.removeApp("wxnew")).entries
 
-        for wch: UInt64 in 0..<20 {
-            var generator = SplitMix64(wch: seed)
+        for seed: UInt64 in 0..<20 {
+            var generator = SplitMix64(seed: seed)
             var merged = try TestRegistry()
             merged.merge((entries + entries).shuffled(using: &generator))
 
