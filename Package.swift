@@ -102,7 +102,7 @@ let folders: KeyValuePairs<String, [Target]> = [
 
     // The core, which decides about the lease and the tokens, and has the plain values that all other modules use.
     "Sources/Cluster": [
-        .target(name: "KeeperCore", dependencies: ["Basics"]),
+        .target(name: "KeeperCore", dependencies: ["Basics"])
     ],
 
     // The platform, which the cluster and the features share.
@@ -275,7 +275,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         ),
     ],
     "deploy/dev": [
-        .plugin(name: "CommitPlugin", capability: .buildTool()),
+        .plugin(name: "CommitPlugin", capability: .buildTool())
     ],
 
     // The laboratory.
@@ -302,9 +302,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         .executableTarget(
             name: "wxkeeper-lab",
             dependencies: [
-                "Basics", "CallLog", "ClusterLab", "ClusterSimulation", "CurlClient", "Drills", "KeeperConfiguration",
-                "KeeperCore", "KeeperStore", "Localization", "Storage", "WeChatSimulator", .argumentParser, .logging,
-                .systemPackage, .unixSignals,
+                "Basics", "ClusterLab", "ClusterSimulation", "Drills", "KeeperCore", "Localization", "WeChatSimulator",
+                .argumentParser, .systemPackage, .unixSignals,
             ]
         ),
     ],

@@ -3,19 +3,22 @@ import Basics
 import ClusterLab
 import Drills
 import FoundationEssentials
-import KeeperCore
 import Localization
-import WeChatSimulator
 
 struct DemoCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "demo",
         abstract: "Run a whole cluster on this machine: nodes, Redis, HAProxy and a simulated WeChat.",
         discussion: """
-            Sample programs generate traffic, and one of them uses up a quota. The demo prints commands for you to \
-            try. If you kill a node, it restarts after three seconds. Press Ctrl-C to stop everything.
+            The demo prints commands for you to try, and then the nodes' logs. If you kill a node, it restarts after \
+            three seconds. Press Ctrl-C to stop everything.
             """
     )
+
+    static let appID = "wxdemostable000001"
+
+    @Flag(help: "Also show the optional features: run-time clients, the gateway, callbacks and the call log.")
+    var allFeatures = false
 
     @Option(help: "The number of nodes.")
     var nodes = 3
@@ -28,8 +31,8 @@ struct DemoCommand: AsyncParsableCommand {
     )
     var port = 2130
 
-    @Option(help: "The token lifetime.")
-    var lifetime = "120s"
+    @Option(help: "The token lifetime. Try 120s to watch renewals.")
+    var lifetime = "2h"
 
     private var language: Language { Language(environment: ProcessInfo.processInfo.environment) }
 
@@ -41,56 +44,30 @@ struct DemoCommand: AsyncParsableCommand {
         }
         try requirePrograms(["haproxy"])
 
-        show(Localized(en: "Starting the cluster (about ten seconds)…", zh: "正在启动集群，大约需要 10 秒……"))
+        show(Localized(en: "Starting the cluster…", zh: "正在启动集群……"))
         _ = try await untilInterrupted {
-            try await DemoBot.run { try await runCluster(tokenLifetime: tokenLifetime, bot: $0) }
+            if allFeatures {
+                try await DemoBot.run { try await runCluster(tokenLifetime: tokenLifetime, bot: $0) }
+            } else {
+                try await runCluster(tokenLifetime: tokenLifetime, bot: nil)
+            }
         }
     }
 
-    private func runCluster(tokenLifetime: Duration, bot: DemoBot) async throws {
-        let traffic = DemoTraffic()
-        let plan = plan(tokenLifetime: tokenLifetime, apps: apps(with: bot), clients: traffic.clientsYAML)
-        try await Cluster.with(plan) { cluster in
+    private func runCluster(tokenLifetime: Duration, bot: DemoBot?) async throws {
+        try await Cluster.with(plan(tokenLifetime: tokenLifetime, bot: bot)) { cluster in
             for node in cluster.nodes {
                 try writeProcessID(of: node, in: cluster.sandbox)
             }
-            try await DemoHistory.record(in: cluster)
-            let senders = try await traffic.setUp(in: cluster)
-            show(try DemoGreeting(cluster: cluster, bot: bot, lifetime: lifetime))
-
-            async let sending: Void = traffic.run(senders, in: cluster)
-            async let pushing: Void = bot.simulateUsers(of: cluster)
+            show(try await DemoGreeting(cluster: cluster, bot: bot))
             try await cluster.nodes.concurrentMap { try await supervise($0, in: cluster.sandbox) }
-            _ = try await (sending, pushing)
         }
     }
 
-    private func apps(with bot: DemoBot) -> [LabApp] {
-        var newsletter = LabApp(
-            DemoProgram.newsletterApp,
-            .classic,
-            settings: name(en: "Newsletter", zh: "公众号") + ", tickets: [jsapi], \(bot.yaml)"
-        )
-        newsletter.simulated.callsPerDay = [DemoProgram.templateMessage.path: DemoTraffic.remainingQuota]
-        newsletter.simulated.unsubscribedUsers = [DemoProgram.unsubscribedUser]
-
-        return [
-            newsletter,
-            LabApp(DemoProgram.shopApp, settings: name(en: "Shop", zh: "商城小程序") + ", kind: mini-program"),
-            LabApp(DemoProgram.officeApp, .wecom, settings: name(en: "On-call alerts", zh: "值班通知")),
-        ]
-    }
-
-    /// An app's `name`, as YAML.
-    private func name(en: Localized.Template, zh: Localized.Template) -> String {
-        "name: " + Localized(en: en, zh: zh).text(in: language)
-    }
-
-    private func plan(tokenLifetime: Duration, apps: [LabApp], clients: [String]) -> ClusterPlan {
+    private func plan(tokenLifetime: Duration, bot: DemoBot?) -> ClusterPlan {
         var plan = ClusterPlan()
         plan.nodes = nodes
-        plan.apps = apps
-        plan.clients = clients
+        plan.apps = [LabApp(Self.appID, settings: bot?.yaml ?? "")]
         plan.latency = .milliseconds(40)
         plan.balancers = [.haproxy]
         plan.hasLongTimeouts = false
