@@ -5,7 +5,7 @@
 #   deploy/test.sh [--all] [--long] [--release] [GROUP...]
 #
 #   --all       Also test nginx, the SDKs and the console, run the linters, and treat warnings as errors. This installs
-#               nginx, Java, Go, Node, PHP, Prometheus and a browser.
+#               nginx, Java, Go, Node, PHP, Prometheus and a browser, and needs Debian or Ubuntu.
 #   --long      Also run the slow tests, which take about an hour.
 #   --release   Run the clusters with an optimized wxkeeper, which takes another build.
 #   GROUP       Run only these groups; see deploy/dev/run-tests.sh.
@@ -35,10 +35,12 @@ for argument in "$@"; do
 done
 
 deploy/dev/install.sh "${packages[@]}"
+
+echo "==> Building. The first time, this takes 5 to 15 minutes on two cores."
 if $is_release; then
-    deploy/dev/build-release.sh
+    deploy/dev/quietly.sh deploy/dev/build-release.sh
     export WXKEEPER_PROGRAM=$PWD/.build/release/wxkeeper
 fi
-deploy/dev/build.sh --build-tests
+deploy/dev/quietly.sh deploy/dev/build.sh --build-tests
 
 exec deploy/dev/run-tests.sh "${groups[@]:-$default_groups}"

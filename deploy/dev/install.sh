@@ -1,11 +1,37 @@
 #!/usr/bin/env bash
-# Installs the missing build and demo dependencies on Debian or Ubuntu, plus any packages given as arguments.
+# Installs the missing build and demo dependencies with apt, plus any Debian packages given as arguments.
+# Without apt, it lists what is missing and exits with 69.
 set -euo pipefail
 
+fail() {
+    printf '%s\n' "$@" >&2
+    exit 69
+}
+
+has_program() {
+    PATH=$PATH:/usr/local/sbin:/usr/sbin command -v "$1" >/dev/null
+}
+
+has_header() {
+    local compiler
+    compiler=$(command -v clang || echo cc)
+    echo "#include <$1>" | "$compiler" -E - &>/dev/null
+}
+
 is_installed() {
-    local status
-    status=$(dpkg-query --show --showformat '${Status}' "$1" 2>/dev/null)
-    [[ $status == 'install ok installed'* ]]
+    if has_program apt-get; then
+        [[ $(dpkg-query --show --showformat '${db:Status-Status}' "$1" 2>/dev/null) == installed* ]]
+        return
+    fi
+    case $1 in
+    libcurl4-openssl-dev) has_header curl/curl.h ;;
+    libexpat1-dev) has_header expat.h ;;
+    libhiredis-dev) has_header hiredis/hiredis.h ;;
+    libsqlite3-dev) has_header sqlite3.h ;;
+    libssl-dev) has_header openssl/evp.h ;;
+    libyaml-dev) has_header yaml.h ;;
+    *) has_program "$1" ;;
+    esac
 }
 
 as_root() {
@@ -16,9 +42,14 @@ as_root() {
     fi
 }
 
-if ! command -v swift >/dev/null; then
-    echo "swift not found: install a Swift 6.2 or later toolchain, see https://www.swift.org/install/linux/" >&2
-    exit 69
+if [[ $(uname -s) != Linux ]]; then
+    # shellcheck disable=SC2016 # The user's shell expands it.
+    fail 'wxkeeper runs only on Linux. On macOS or Windows, run this command in a Linux virtual machine or container:' \
+        '  docker run --rm -it --init --name wxkeeper -v "$PWD:/src" -w /src swift:6.3-bookworm' \
+        'For a second terminal: docker exec -it wxkeeper bash'
+fi
+if ! has_program swift; then
+    fail 'swift not found: install a Swift 6.2 or later toolchain, see https://www.swift.org/install/linux/'
 fi
 
 missing=()
@@ -30,6 +61,13 @@ for package in "${libraries[@]}" redis-server haproxy curl openssl "$@"; do
 done
 if ((${#missing[@]} == 0)); then
     exit 0
+fi
+
+if ! has_program apt-get; then
+    fail "Install your distribution's equivalents of these Debian packages, then try again:" "  ${missing[*]}"
+fi
+if ((EUID != 0)) && ! has_program sudo; then
+    fail 'Run this as root, then try again:' "  apt-get install ${missing[*]}"
 fi
 
 echo "Installing ${missing[*]}" >&2

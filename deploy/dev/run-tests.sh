@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs groups of tests that are already built, and ends with a summary. A group that fails does not stop the others.
+# Runs groups of tests that are already built. It prints progress, failures and a summary, and keeps the rest in
+# .build/test-logs. A group that fails does not stop the others.
 #
 #   deploy/dev/run-tests.sh GROUP...
 #
@@ -77,8 +78,26 @@ run_tests() {
 record_group() {
     local start=$SECONDS result=ok
     echo "==> $1"
-    run_group "$1" 2>&1 | tee "$logs/$1.log" || result=FAILED
+    run_group "$1" 2>&1 | tee "$logs/$1.log" | print_progress "$1" || result=FAILED
     echo "$result $((SECONDS - start))" >"$logs/$1.result"
+}
+
+# Reads a group's output. Prints each failure with its details, and the number of passed tests now and then.
+print_progress() {
+    local line is_in_failure=false next=$((SECONDS + 30))
+    while IFS= read -r line; do
+        case $line in
+        *' recorded an issue'*) is_in_failure=true ;;
+        *' Test '* | *' Suite '*) is_in_failure=false ;;
+        esac
+
+        if $is_in_failure; then
+            echo "$line"
+        elif ((SECONDS >= next)); then
+            echo "    $1: $(tests_that passed "$1" | wc --lines) passed so far"
+            next=$((SECONDS + 30))
+        fi
+    done
 }
 
 is_concurrent() {
@@ -123,11 +142,18 @@ print_summary() {
         fi
     done
 
+    # Slow tests are skipped without a reason. Name the others, which this machine could not run.
+    for group in "${groups[@]}"; do
+        tests_that skipped "$group" | grep --text 'skipped: '
+    done
+
     for group in "${failed_groups[@]}"; do
         printf '\n%s failed; see %s\n' "$group" "$logs/$group.log"
-        tests_that failed "$group"
+        # A crash, a timeout or a linter leaves no failed test.
+        tests_that failed "$group" || tail --lines 40 "$logs/$group.log"
     done
-    printf '\n%d of %d groups passed in %d seconds.\n' $((${#groups[@]} - ${#failed_groups[@]})) ${#groups[@]} "$SECONDS"
+    printf '\n%d of %d groups passed in %d seconds. The logs are in %s.\n' \
+        $((${#groups[@]} - ${#failed_groups[@]})) ${#groups[@]} "$SECONDS" "$logs"
     ((${#failed_groups[@]} == 0))
 }
 
