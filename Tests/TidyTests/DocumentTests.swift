@@ -6,6 +6,7 @@ struct DocumentTests {
     /// Contributor docs and bilingual pages.
     private static let untranslatedPages: Set = [
         "architecture.md", "CHANGELOG.md", "CONTRIBUTING.md", "keys.md", "performance.md", "protocol.md", "SECURITY.md",
+        "storm.md",
     ]
 
     private let pages: [String]

@@ -146,7 +146,7 @@ tests:
             exp_annotations:
               summary: 'Missing tokens or tickets: 7'
               description: 'Callers get 503. See the console for the cause. Affected: wx1 '
-              runbook: docs/reference/operating.md#alarms
+              runbook: docs/guides/alarms.md
       - alertname: WxkeeperCredentialsRejected
         eval_time: 8m
         exp_alerts:
@@ -154,7 +154,7 @@ tests:
             exp_annotations:
               summary: 'Apps with an appid or AppSecret rejected by WeChat: 1'
               description: "Correct the configuration on every node and reload. Affected: wx1 (40125) "
-              runbook: docs/reference/operating.md#alarms
+              runbook: docs/guides/alarms.md
 
   - name: an alert resolves when the series of its alarm disappears
     interval: 15s
@@ -190,7 +190,7 @@ tests:
             exp_annotations:
               summary: 'Missing tokens or tickets: 5'
               description: 'Callers get 503. See the console for the cause. Affected: wx1 '
-              runbook: docs/reference/operating.md#alarms
+              runbook: docs/guides/alarms.md
 
   - name: a leader that only Prometheus cannot reach still counts
     interval: 15s

@@ -18,7 +18,7 @@ groups:
           description: >-
             All nodes are down, Prometheus cannot reach them, or its key is rejected. Run wxkeeper health --url
             URL.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperNoLeader
         # Require a node's alarm too, because the leader may be unreachable only from Prometheus.
@@ -30,7 +30,7 @@ groups:
         annotations:
           summary: There is no leader
           description: Tokens are still served, but not renewed. Check each node's log.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperNoToken
         # With Redis up but no leader, no node reports app alarms, so use the node with the fewest missing tokens.
@@ -46,7 +46,7 @@ groups:
           description: >-
             Callers get 503. See the console for the cause. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_ttl_seconds{namespace=%q,job=%q} == 0) + 1)" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperTokenExpiring
         # Classic tokens are renewed at half their lifetime, stable ones five minutes before they expire.
@@ -59,7 +59,7 @@ groups:
         annotations:
           summary: 'A token expires in {{ humanizeDuration $value }} and has not been renewed'
           description: Callers will get 503 when it expires. The console shows why renewal is failing.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperCredentialsRejected
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="credentials-rejected"}) > 0
@@ -70,7 +70,7 @@ groups:
           description: >-
             Correct the configuration on every node and reload. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_errcode{namespace=%q,job=%q} > 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} ({{ .Value }}) {{ end }}
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRedisUnreachable
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-unreachable"}) > 0
@@ -81,7 +81,7 @@ groups:
           description: >-
             Classic tokens cannot be renewed until Redis is back, and a node that restarts loses them. All other tokens
             and the tickets are still renewed.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRedisRejecting
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-rejecting"}) > 0
@@ -90,7 +90,7 @@ groups:
         annotations:
           summary: 'Nodes that get errors from Redis: {{ $value }}'
           description: Redis may be full or read-only, or the user may lack a permission. See the console for details.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRedisForeignData
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-foreign-data"}) > 0
@@ -100,7 +100,7 @@ groups:
           description: >-
             Check that all nodes with this cluster.name have the same cluster.secret. If they do, change the
             Redis password.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperMirrorWriteFailed
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="mirror-write-failed"}) > 0
@@ -108,7 +108,7 @@ groups:
         annotations:
           summary: A token cannot be published in Redis
           description: Programs that read it there get no new token. See the console for the cause.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperSecretRotation
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="secret-rotation"}) > 0
@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: A token arrived too late to be stored
           description: The leader fetches another. Check whether a machine froze or Redis lost data.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperLeaseUnstable
         expr: >-
@@ -136,7 +136,7 @@ groups:
           description: >-
             Redis or the network is slow, or the nodes are short of CPU. wxkeeper history gives the reason for
             each change.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRenewalFailing
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="renewal-failing"}) > 0
@@ -147,7 +147,7 @@ groups:
           description: >-
             The leader keeps retrying. Affected, with their errcodes (-1: no response):
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_errcode{namespace=%q,job=%q} != 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} ({{ .Value }}) {{ end }}
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperExternalRotation
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="external-rotation"}) > 0
@@ -158,7 +158,7 @@ groups:
             Another program is probably fetching tokens. Switch it to wxkeeper, and check that all nodes have the
             same cluster.redis. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_external_rotations{namespace=%q,job=%q} > 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperNodeMissing
         # One alert per member, so that the absences in a rolling restart do not add up.
@@ -168,7 +168,7 @@ groups:
         annotations:
           summary: 'Node {{ $labels.member }} is stopped or lost'
           description: Start it, or check its connection to Redis. If it is retired, run wxkeeper node remove.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperNodeCrashing
         # The leader reports this, and may be down during a scrape.
@@ -177,7 +177,7 @@ groups:
         annotations:
           summary: Nodes keep crashing
           description: wxkeeper node list shows which. Read their logs, and check their memory limits.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperNodeDegraded
         # Redis has its own alert.
@@ -196,7 +196,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot reach another running node'
           description: Reports may not reach the leader. The console shows the address and the cause.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperNodeNotReady
         expr: wxkeeper_ready == 0
@@ -205,7 +205,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} is not ready'
           description: The load balancer is not sending it traffic. See the node's console for the cause.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperAppsDiffer
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="apps-differ"}) > 0
@@ -214,7 +214,7 @@ groups:
         annotations:
           summary: The nodes have different apps
           description: The console shows the node and the app. Make the configurations match, then reload.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperClientsDiffer
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="clients-differ"}) > 0
@@ -224,7 +224,7 @@ groups:
           summary: The nodes have different clients
           description: >-
             A removed key stays valid as long as any node lists it. The console shows the node and the client.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRegistry
         expr: wxkeeper_alarms{kind="registry"} > 0
@@ -233,7 +233,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot save or apply a change to an app or a client'
           description: The console shows the cause and what to do.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperReloadFailed
         expr: wxkeeper_alarms{kind="reload-failed"} > 0
@@ -241,7 +241,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} rejected its new configuration'
           description: It is using the previous one and may fail to restart. Fix the errors in its log, then reload.
-          runbook: docs/reference/operating.md#a-reload-failed
+          runbook: docs/guides/alarms.md#a-reload-failed
 
       - alert: WxkeeperWebhookFailing
         expr: wxkeeper_alarms{kind="webhook-failing"} > 0
@@ -250,7 +250,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot deliver its alarms'
           description: Its console shows the webhook's response. Fix the cause, then run wxkeeper alarm test.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperDuplicateNodeName
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="duplicate-node-name"}) > 0
@@ -259,7 +259,7 @@ groups:
         annotations:
           summary: Two nodes have the same name
           description: Give each node its own node.id.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperCertificateExpiring
         expr: wxkeeper_alarms{kind="certificate-expiring"} > 0
@@ -268,7 +268,7 @@ groups:
         annotations:
           summary: 'A certificate of the node at {{ $labels.instance }} expires within 14 days'
           description: The console shows which one. Replace its files, and the node reloads them automatically.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperCertificateExpired
         expr: wxkeeper_alarms{kind="certificate-expired"} > 0
@@ -276,7 +276,7 @@ groups:
         annotations:
           summary: 'A certificate of the node at {{ $labels.instance }} has expired'
           description: The console shows which one. Replace its files, and the node reloads them automatically.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperCertificateUnusable
         expr: wxkeeper_alarms{kind="certificate-unusable"} > 0
@@ -285,7 +285,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot use its certificate files'
           description: It is using the previous certificate and would fail to restart. See the console for the cause.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperAddressRejected
         expr: wxkeeper_alarms{kind="address-rejected"} > 0
@@ -294,7 +294,7 @@ groups:
         annotations:
           summary: 'WeChat is rejecting gateway calls from {{ $labels.instance }}'
           description: That node's console shows the address and where to allow it.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperStateFile
         expr: wxkeeper_alarms{kind="state-file"} > 0
@@ -303,7 +303,7 @@ groups:
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot use its state file'
           description: Check the disk and the permissions of node.state.
-          runbook: docs/reference/operating.md#alarms
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperQuotaExceeded
         # A single burst over a per-minute limit raises the alarm for less than a minute.
@@ -321,7 +321,7 @@ groups:
         annotations:
           summary: Most of a program's requests have failed for five minutes
           description: The console and wxkeeper status show the program, the cause and what to do.
-          runbook: docs/reference/operating.md#requests-are-failing
+          runbook: docs/guides/alarms.md#requests-are-failing
 
       - alert: WxkeeperCallLogFailing
         expr: wxkeeper_alarms{kind="call-log-failing"} > 0
