@@ -18,7 +18,7 @@ run_tests() {
 
     deploy/dev/build.sh --build-tests -Xswiftc -gline-tables-only "${options[@]}"
     LD_PRELOAD=$preloaded_library timeout --signal=KILL 60m \
-        swift test --skip-build --disable-xctest "${options[@]}" --filter "^($modules)Tests\."
+        swift test --skip-build --disable-xctest "${options[@]}" --filter "^($modules)Tests[./]"
 }
 
 find_races() {
@@ -31,13 +31,13 @@ find_bad_accesses() {
     ASAN_OPTIONS=detect_leaks=0 run_tests address "$server_modules|KeeperConfiguration"
 }
 
-# These tests reach libcrypto, hiredis and libcurl.
+# These tests reach libcrypto, hiredis and libcurl. Those of KeeperStore extend the suite StoreFixtures.StoreTests.
 find_leaks() {
     # Foundation leaks a buffer when a test reads an empty file.
     local suppressions=$PWD/.build/known-leaks
     echo 'leak:readBytesFromFile' >"$suppressions"
     ASAN_OPTIONS=detect_leaks=1 LSAN_OPTIONS="suppressions='$suppressions'" \
-        run_tests address 'Basics|Storage|KeeperStore|WeChatAPI'
+        run_tests address 'Basics|Storage|RedisClient|StoreFixtures.Store|WeChatAPI'
 }
 
 if (($# == 0)); then
