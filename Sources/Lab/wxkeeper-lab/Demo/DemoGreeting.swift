@@ -33,14 +33,14 @@ struct DemoGreeting: Localizable {
 
     private var front: String { cluster.front.url }
     private var app: String { cluster.plan.apps[0].id }
-    private var readCommand: String { #"curl -s -H "Authorization: Bearer $KEY" \#(front)/token"# }
 
     private var introduction: Localized {
         let nodes = cluster.nodes.map { "\($0.name) \($0.http.url)" }.joined(separator: "  ")
         let setup = indented(
             """
-            export PATH="\(programFolder):$PATH" WXKEEPER_URL=\(front)
-            KEY=\(cluster.plan.key); export WXKEEPER_KEY=$KEY
+            URL=\(front) KEY=\(cluster.plan.key)
+            export WXKEEPER_URL=$URL WXKEEPER_KEY=$KEY PATH="\(programFolder):$PATH"
+            api() { curl -sS -H "Authorization: Bearer $KEY" "$@"; echo; }
             """
         )
         return Localized(
@@ -74,14 +74,14 @@ struct DemoGreeting: Localizable {
     private var readToken: Localized {
         step(
             Localized(en: "1. Read a token through the load balancer.", zh: "1. 通过负载均衡读取 token"),
-            commands: readCommand
+            commands: "api $URL/token"
         )
     }
 
     private var showHealth: Localized {
         step(
             Localized(en: "2. Check the health. Each node names the same leader.", zh: "2. 健康检查：各节点返回的 leader 是同一个"),
-            commands: "curl -s \(front)/health"
+            commands: "api $URL/health"
         )
     }
 
@@ -89,13 +89,13 @@ struct DemoGreeting: Localizable {
     private var reportToken: Localized {
         step(
             Localized(
-                en: "3. WeChat revokes the token. Report it at a follower to get a new one.",
-                zh: "3. 让模拟的微信作废 token，再向 follower 上报，换到新的"
+                en: "3. Revoke the token, and report it at a follower. The console will warn.",
+                zh: "3. 让模拟的微信作废 token，再向 follower 上报换新（控制台会出现警告）"
             ),
             commands: #"""
-                OLD=$(\#(readCommand))
-                curl -s \#(cluster.wechat.url)/simulator/revoke -d '{"appid":"\#(app)"}'; sleep 2
-                curl -s -H "Authorization: Bearer $KEY" \#(follower.http.url)/token/refresh -d "$OLD"
+                OLD=$(api $URL/token | sed 's/.*"access_token":"\([^"]*\).*/\1/')
+                api \#(cluster.wechat.url)/simulator/revoke -d '{"appid":"\#(app)"}'
+                sleep 2; api \#(follower.http.url)/token/refresh -d '{"access_token":"'$OLD'"}'
                 """#
         )
     }
@@ -107,9 +107,8 @@ struct DemoGreeting: Localizable {
                 zh: "4. 杀掉 leader：follower 接管，读取不受影响"
             ),
             commands: #"""
-                LEADER=$(curl -s \#(front)/health | sed 's/.*"leader":"\([^"]*\)".*/\1/')
-                kill -9 $(cat "\#(cluster.sandbox.path)/$LEADER.pid")
-                \#(readCommand)
+                LEADER=$(api $URL/health | sed 's/.*"leader":"\([^"]*\).*/\1/')
+                kill -9 $(cat "\#(cluster.sandbox.path)/$LEADER.pid"); api $URL/token
                 """#
         )
     }
@@ -131,7 +130,7 @@ struct DemoGreeting: Localizable {
             Localized(en: "6. Add your own program. Its key works on every node.", zh: "6. 添加自己的程序，密钥立即在所有节点生效"),
             commands: """
                 export WXKEEPER_KEY=\(cluster.plan.adminKey)
-                MY_KEY=$(wxkeeper client add my-app --apps \(app) --can call)
+                KEY=$(wxkeeper client add my-app --apps \(app) --can call)
                 """
         )
     }
@@ -140,7 +139,7 @@ struct DemoGreeting: Localizable {
         step(
             Localized(en: "7. Send a message through the gateway, without a token.", zh: "7. 通过网关发消息，全程不接触 token"),
             commands: #"""
-                curl -s -H "Authorization: Bearer $MY_KEY" \#(front)/cgi-bin/message/custom/send \
+                api $URL/cgi-bin/message/custom/send \
                   -d '{"touser":"OPENID","msgtype":"text","text":{"content":"hello"}}'
                 """#
         )
@@ -154,7 +153,7 @@ struct DemoGreeting: Localizable {
             ),
             commands: """
                 export CALLBACK_TOKEN=\(bot.accountKeys.token) CALLBACK_AES_KEY=\(bot.accountKeys.aesKey ?? "")
-                wxkeeper-lab push \(front)/callback/\(app) hello
+                wxkeeper-lab push $URL/callback/\(app) hello
                 """
         )
     }
