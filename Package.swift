@@ -302,8 +302,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         .executableTarget(
             name: "wxkeeper-lab",
             dependencies: [
-                "Basics", "ClusterLab", "ClusterSimulation", "Drills", "KeeperCore", "Localization", "WeChatSimulator",
-                .argumentParser, .systemPackage, .unixSignals,
+                "Basics", "ClusterLab", "ClusterSimulation", "CurlClient", "Drills", "KeeperCore", "Localization",
+                "WeChatSimulator", .argumentParser, .systemPackage, .unixSignals,
             ]
         ),
     ],

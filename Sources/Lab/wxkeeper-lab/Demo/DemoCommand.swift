@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import ClusterLab
+import CurlClient
 import Drills
 import FoundationEssentials
 import Localization
@@ -59,6 +60,7 @@ struct DemoCommand: AsyncParsableCommand {
             for node in cluster.nodes {
                 try writeProcessID(of: node, in: cluster.sandbox)
             }
+            try await waitUntilGreen(cluster)
             show(try await DemoGreeting(cluster: cluster, bot: bot))
             try await cluster.nodes.concurrentMap { try await supervise($0, in: cluster.sandbox) }
         }
@@ -75,6 +77,17 @@ struct DemoCommand: AsyncParsableCommand {
         plan.overlap = min(tokenLifetime / 4, plan.overlap)
         plan.firstPort = port == 0 ? nil : UInt16(port)
         return plan
+    }
+
+    /// Waits until the nodes have heard from each other, which can take a second after they are ready.
+    private func waitUntilGreen(_ cluster: Cluster) async throws {
+        for node in cluster.nodes {
+            try await eventually("the console of node \(node.name) is green") {
+                let status = try await node.http.get("/status")
+                let upCount = status.text.ranges(of: #""state":"up""#).count
+                return upCount == nodes && status["level"] == "healthy"
+            }
+        }
     }
 
     /// Supervises a node as systemd would.
