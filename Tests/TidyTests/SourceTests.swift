@@ -54,6 +54,13 @@ struct SourceTests {
         try forbid(#"^\s*(@\w+ |final |static |nonisolated )*(public|open) (?!import )"#, in: "Sources")
     }
 
+    @Test func `tests are named with sentences in backticks`() throws {
+        for file in try Repository.files(in: "Tests", endingIn: ".swift") {
+            let names = try Repository.text(of: file).captures(of: #"(?s)^ *@Test\b.*?\bfunc ([^(]+)"#)
+            #expect(names.filter { !$0.hasPrefix("`") } == [], "\(file)")
+        }
+    }
+
     private func forbid(_ pattern: String, in folder: String) throws {
         for line in try lines(matching: pattern, in: folder) {
             Issue.record("\(line)")

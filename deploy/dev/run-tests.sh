@@ -29,11 +29,11 @@ concurrent_groups=(computing stores storm)
 standard_groups=("${concurrent_groups[@]}" modules cluster callbacks)
 all_groups=("${standard_groups[@]}" sdks lint)
 
-# These match test ids, which look like Module.Suite/function().
+# These match test ids, which look like Module.Suite/`name`().
 computing='^(KeeperCore|ClusterSimulation|Tidy)Tests\.'
 stores='^StoreFixtures\.StoreTests'
 cluster='^ClusterTests\.'
-callbacks='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests|IsolationTests|LabTests/demo)'
+callbacks='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests|IsolationTests|DemoTests)'
 storm='^ClusterTests\.StormTests'
 sdks='^SDKTests\.'
 costs='(Scale|Speed|Cost)Tests/'

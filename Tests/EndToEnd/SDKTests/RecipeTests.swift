@@ -6,7 +6,7 @@ import WeChatSimulator
 @Suite(.serialized, .needsSDKs)
 struct RecipeTests {
     @Test(arguments: ["wechatpy", "werobot"])
-    func thePythonHookRetriesUploadsAndDownloads(library: String) async throws {
+    func `the Python hook retries uploads and downloads`(library: String) async throws {
         var plan = ClusterPlan()
         plan.nodes = 1
 
@@ -25,7 +25,7 @@ struct RecipeTests {
     }
 
     @Test(.enabled("needs user, network and mount namespaces, which this machine forbids") { await hasNamespaces() })
-    func unmodifiedSDKsWorkWithAHostsEntryAndAPrivateCA() async throws {
+    func `unmodified SDKs work with a hosts entry and a private CA`() async throws {
         let page = try readFile(repositoryPath + "/docs/guides/hosts.md")
         let commands = codeBlocks("sh", in: page)
         try #require(commands.count == 2)
@@ -56,7 +56,7 @@ struct RecipeTests {
     }
 
     /// Only the English guide's commands are executed, so the Chinese guide must match.
-    @Test func theChineseHostsGuideHasTheSameCommands() throws {
+    @Test func `the Chinese hosts guide has the same commands`() throws {
         let english = try readFile(repositoryPath + "/docs/guides/hosts.md")
         let chinese = try readFile(repositoryPath + "/docs/zh/guides/hosts.md")
         for language in ["sh", "yaml", "text"] {

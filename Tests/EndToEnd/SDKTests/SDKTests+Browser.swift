@@ -4,7 +4,7 @@ import WeChatSimulator
 
 extension SDKTests {
     /// The checks are in `browser.py`.
-    @Test func theConsoleWorksInChromium() async throws {
+    @Test func `the console works in Chromium`() async throws {
         var plan = ClusterPlan()
         plan.nodes = 2
         plan.watch = .zero

@@ -5,7 +5,7 @@ import WeChatSimulator
 
 extension SDKTests {
     /// The checks are in `callbacks.py`.
-    @Test func theCallbackURLAcceptsPushesEncryptedByWechatpy() async throws {
+    @Test func `the callback URL accepts pushes encrypted by wechatpy`() async throws {
         let token = "aToken"
         let aesKey = "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFG"
         let callback = "callback: { token: { value: \(token) }, aes-key: { value: \(aesKey) } }"
@@ -26,7 +26,7 @@ extension SDKTests {
     }
 
     /// The programs are in `subscribers.py`.
-    @Test func wechatpyAndWeRoBotReceiveMessagesAndReplyWithTheirOwnKeys() async throws {
+    @Test func `wechatpy and WeRoBot receive messages and reply with their own keys`() async throws {
         try await Sandbox.with { sandbox in
             let port = try sandbox.port()
             let programKeys = SimulatedKeys(receiver: "")

@@ -4,7 +4,7 @@ import Testing
 extension SDKTests {
     /// Schemathesis sends valid and invalid requests, and compares the responses with `openapi.yaml`.
     @Test(.enabled(if: isLongRun))
-    func responsesMatchOpenAPI() async throws {
+    func `responses match the OpenAPI document`() async throws {
         var plan = ClusterPlan()
         plan.nodes = 2
         plan.apps = [LabApp("wx0123456789abcdef", settings: "tickets: [jsapi, wx_card]")]

@@ -18,7 +18,7 @@ struct SDKTests {
         .node: ["example", "http"],
     ]
 
-    @Test func everyClientGetsTokensWhileTheLeaderIsKilledAndTheTokenIsRevoked() async throws {
+    @Test func `every client gets tokens while the leader is killed and the token is revoked`() async throws {
         try await Cluster.with(planWithBothBalancers()) { cluster in
             let app = cluster.plan.apps[0].id
             let callers = try await cluster.start(.tokens, with: tokenClients)
@@ -40,7 +40,7 @@ struct SDKTests {
         }
     }
 
-    @Test func wechatpyReadsTheCurrentTokenFromThePublishedKey() async throws {
+    @Test func `wechatpy reads the current token from the published key`() async throws {
         var plan = ClusterPlan()
         plan.nodes = 1
         plan.balancers = [.nginx]
@@ -67,7 +67,7 @@ struct SDKTests {
     ]
 
     /// Kills the leader after WeChat has consumed a code from every caller, since many clients retry a failed GET.
-    @Test func usersLogInWhileRedisAndTheLeaderAreKilledAndNoCodeIsSentTwice() async throws {
+    @Test func `users log in while Redis and the leader are killed, and no code is sent twice`() async throws {
         try await Cluster.with(planWithBothBalancers()) { cluster in
             let callers = try await cluster.start(.logins, with: loginClients)
             try await callers.advance(by: 3)
@@ -98,7 +98,7 @@ struct SDKTests {
         }
     }
 
-    @Test func usersLogInThroughNodesThatHaveNeitherRedisNorAToken() async throws {
+    @Test func `users log in through nodes that have neither Redis nor a token`() async throws {
         var plan = planWithBothBalancers()
         plan.startsNodes = false
 
@@ -133,7 +133,7 @@ struct SDKTests {
         .node: ["fetch"],
     ]
 
-    @Test func wechatpyReplacesAnInvalidPassOnce() async throws {
+    @Test func `wechatpy replaces an invalid pass once`() async throws {
         var plan = ClusterPlan()
         plan.nodes = 1
         plan.apps = [LabApp("wxshop")]
@@ -149,7 +149,7 @@ struct SDKTests {
         }
     }
 
-    @Test func noMessageFailsBehindHAProxyWhenTheLeaderStops() async throws {
+    @Test func `no message fails behind HAProxy when the leader stops`() async throws {
         try await sendMessages { cluster, _ in
             try await cluster.leader().stop()
         } check: { sender in
@@ -161,7 +161,7 @@ struct SDKTests {
 
     /// The outcome of in-flight calls is lost with the node, so their senders must get an error.
     @Test(.enabled(if: isLongRun))
-    func killingTheLeaderFailsOnlyItsInFlightMessages() async throws {
+    func `killing the leader fails only its in-flight messages`() async throws {
         try await sendMessages { cluster, _ in
             try await cluster.leader().kill()
         } check: { sender in
@@ -170,7 +170,7 @@ struct SDKTests {
     }
 
     /// Kills the node after delivery, when any retry by a balancer or HTTP library would duplicate the message.
-    @Test func aMessageIsNotResentWhenItsNodeIsKilledAfterDelivery() async throws {
+    @Test func `a message is not resent when its node is killed after delivery`() async throws {
         try await sendMessages { cluster, senders in
             let leader = try await cluster.leader()
             cluster.wechat.arm(SimulatedFault(.lostResponse, endpoint: .message, node: leader.name))

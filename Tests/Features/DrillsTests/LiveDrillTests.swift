@@ -24,7 +24,7 @@ struct LiveDrillTests {
         read(.token(hash: 1, node: "a"))
     }
 
-    @Test func onlyAHealthyAndUniformClusterMayBeDrilled() {
+    @Test func `only a healthy and uniform cluster may be drilled`() {
         let faults: [String: (inout ClusterStatus) -> Void] = [
             "on fire": { $0.problems = [.init(code: "fire", level: "critical", summary: "on fire")] },
             "Redis": { $0.redis = .rejecting },
@@ -45,7 +45,7 @@ struct LiveDrillTests {
         }
     }
 
-    @Test mutating func onlyTokensThatTheKeyMayReadAreRead() {
+    @Test mutating func `the drill reads only the tokens that its key may read`() {
         status.apps.append(.init(appid: "logins", type: "none", state: .healthy, version: 0))
         status.apps.append(.init(appid: "foreign", type: "stable", state: .healthy, version: 1))
         status.clientApps = ["wx1", "logins"]
@@ -54,21 +54,21 @@ struct LiveDrillTests {
     }
 
     @Test(arguments: [("due", true), ("forced", false), ("in-doubt", false), ("missing", false)])
-    mutating func onlyAPlannedRenewalPasses(cause: String, passes: Bool) {
+    mutating func `only a planned renewal passes`(cause: String, passes: Bool) {
         replaceToken(cause: cause, version: 6)
         read(.token(hash: 2, node: "a"))
 
         #expect(finish().hasPassed == passes)
     }
 
-    @Test mutating func theVerdictNamesTheNodesThatServedNothing() {
+    @Test mutating func `the verdict names the nodes that served nothing`() {
         #expect(finish().text(in: .english).hasSuffix("WARNING: no read was served by b."))
 
         read(.token(hash: 1, node: "b"))
         #expect(finish().text(in: .english).hasSuffix("there is a leader."))
     }
 
-    @Test mutating func replacingAnExpiredTokenIsPlanned() {
+    @Test mutating func `replacing an expired token is planned`() {
         status.apps[0].secondsLeft = 30
         recording = LiveRecording(startingWith: status)
         replaceToken(cause: "missing", version: 6)
@@ -76,19 +76,19 @@ struct LiveDrillTests {
         #expect(finish().rotations.isEmpty)
     }
 
-    @Test mutating func anOlderTokenOnALaggingNodeIsNotARotation() {
+    @Test mutating func `an older token on a lagging node is not a rotation`() {
         replaceToken(cause: "forced", version: 4)
 
         #expect(finish().hasPassed)
     }
 
-    @Test mutating func aRotationThatOnlyTheReadsShowIsCounted() {
+    @Test mutating func `a rotation that only the reads show is counted`() {
         read(.token(hash: 2, node: "b"))
 
         #expect(finish().rotations.count == 1)
     }
 
-    @Test mutating func aTakeoverCountsOnceAndIsTimedFromTheLastRenewal() {
+    @Test mutating func `a takeover counts once and is timed from the last renewal`() {
         see(leader: "a", epoch: 1, at: .seconds(10))
         see(leader: "a", epoch: 1, leaseLeftMs: 1000, at: .seconds(12))
         see(leader: "b", epoch: 2, at: .seconds(14))
@@ -98,28 +98,28 @@ struct LiveDrillTests {
         #expect(recording.lease.takeovers == [.seconds(4)])
     }
 
-    @Test mutating func theDrillFailsWithoutALeaderAtTheEnd() {
+    @Test mutating func `the drill fails without a leader at the end`() {
         see(leader: "a", epoch: 1, at: .seconds(10))
         see(leader: "a", epoch: 1, leaseLeftMs: 500, at: end)
 
         #expect(finish(leader: nil).text(in: .english).contains("no leader at the end"))
     }
 
-    @Test mutating func aLaggingNodeDoesNotUndoTheLastRenewal() {
+    @Test mutating func `a lagging node does not undo the last renewal`() {
         see(leader: "a", epoch: 1, at: end)
         see(leader: "a", epoch: 1, leaseLeftMs: 2000, at: end)
 
         #expect(finish(leader: nil).hasPassed)
     }
 
-    @Test mutating func theDrillFailsIfTheFinalStatusIsUnknown() {
+    @Test mutating func `the drill fails if the final status is unknown`() {
         see(leader: "a", epoch: 1, at: end)
 
         #expect(!LiveResult("watch", of: recording, endingAt: end).hasPassed)
     }
 
     @Test(arguments: [(CurlError.Cause.deadline, "Time out reads after 1 s"), (.response, "HTTP (not TCP)")])
-    mutating func theAdviceDependsOnHowAReadFailed(cause: CurlError.Cause, advice: String) async {
+    mutating func `the advice depends on how a read failed`(cause: CurlError.Cause, advice: String) async {
         read(await TokenRead.Outcome { throw CurlError(cause, "", wasSent: true) })
 
         #expect(finish().text(in: .english).contains(advice))

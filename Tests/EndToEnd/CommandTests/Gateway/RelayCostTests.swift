@@ -4,7 +4,7 @@ import Testing
 /// Checks that hostile responses and slow callers don't cause excessive CPU usage.
 @Suite(.serialized, .enabled(if: isCostRun)) struct RelayCostTests {
     /// Only libcurl 8.5 is known to need our help with this.
-    @Test func aPausedDownloadUsesLittleCPU() async throws {
+    @Test func `a paused download uses little CPU`() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("get", String(repeating: "a", count: 4 << 20) + "end")
             let before = try await relay.cpuSeconds()
@@ -16,7 +16,7 @@ import Testing
         }
     }
 
-    @Test func combiningMarksInADownloadUseLittleCPU() async throws {
+    @Test func `combining marks in a download use little CPU`() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("get", #"{"a\#(hostileMarks)":1}"#)
             let before = try await relay.cpuSeconds()
@@ -28,7 +28,7 @@ import Testing
         }
     }
 
-    @Test func combiningMarksInATokenResponseUseLittleCPU() async throws {
+    @Test func `combining marks in a token response use little CPU`() async throws {
         try await Relay.with { relay in
             let key = "a" + hostileMarks
             try relay.wechat.stub("stable_token", #"{"\#(key)":1,"access_token":"second","expires_in":7200}"#)
@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func combiningMarksInAResponseToTheCLIUseLittleCPU() async throws {
+    @Test func `combining marks in a response to the CLI use little CPU`() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("token", #"{"a\#(hostileMarks)":1}"#)
             let token = try await relay.machine.run(

@@ -14,7 +14,7 @@ import WeChatSimulator
 
     // MARK: Response head
 
-    @Test func aHeaderThatLooksLikeAStatusLineDoesNotChangeTheStatus() async throws {
+    @Test func `a header that looks like a status line does not change the status`() async throws {
         try await Relay.with { relay in
             let body = String(repeating: "x", count: 700_000)
             for line in ["HTTP/1.1 -12: x", "HTTP/1.1 404: x", "HTTP/: x"] {
@@ -28,7 +28,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aResponseHeadThatCannotBeForwardedReturns504() async throws {
+    @Test func `a response head that cannot be forwarded returns 504`() async throws {
         try await Relay.with { relay in
             let switching = "HTTP/1.1 101 Switching Protocols\r\n\r\n" + String(repeating: "x", count: 100_000)
             let tooManyHeaders = "HTTP/1.1 200 OK\r\n" + String(repeating: "a:\n", count: 5000) + "\r\n{}"
@@ -40,7 +40,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func theReasonPhraseAndHeadersArePreserved() async throws {
+    @Test func `the reason phrase and headers are preserved`() async throws {
         try await Relay.with { relay in
             let nameInGBK: [UInt8] = [0xCE, 0xC4, 0xBC, 0xFE]
             let early = "HTTP/1.1 103 Early Hints\r\nX-Early: 1\r\n\r\n"
@@ -56,7 +56,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aWellKnownStatusGetsItsStandardReasonPhrase() async throws {
+    @Test func `a well-known status gets its standard reason phrase`() async throws {
         try await Relay.with { relay in
             let reply = "HTTP/1.1 403 Not Today\r\nContent-Length: 2\r\n\r\nno"
             try relay.wechat.stub("get", bytes: Array(reply.utf8))
@@ -68,7 +68,8 @@ import WeChatSimulator
 
     // MARK: Files and errors
 
-    @Test(arguments: fileHeaders) func aFileThatLooksLikeAnErrorIsNotTreatedAsOne(headers: [String]) async throws {
+    @Test(arguments: fileHeaders)
+    func `a file that looks like an error is not treated as one`(headers: [String]) async throws {
         try await Relay.with { relay in
             for file in [Self.rejection, #"{"errcode":40001}"#] {
                 try relay.wechat.stub("get", headers: headers, file)
@@ -81,7 +82,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func anAlarmOmitsLinksAndIsNotClearedByAFileDownload() async throws {
+    @Test func `an alarm omits links and is not cleared by a file download`() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("list", headers: ["Content-Type: text/plain"], Self.rejection)
             _ = try await relay.call("list")
@@ -92,7 +93,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func linksAndMarkupAreStrippedFromAnUnknownError() async throws {
+    @Test func `links and markup are stripped from an unknown error`() async throws {
         try await Relay.with { relay in
             let errmsg = "odd fault, see http://x.example/ x.example <@all> [a](b) now."
             try relay.wechat.stub("stable_token", #"{"errcode":12345,"errmsg":"\#(errmsg)"}"#)
@@ -104,7 +105,7 @@ import WeChatSimulator
 
     // MARK: The spool
 
-    @Test func stalledUploadsShareTheSpoolLimitAndAllSucceed() async throws {
+    @Test func `stalled uploads share the spool limit and all succeed`() async throws {
         try await Relay.with { relay in
             let uploads = try await relay.stallUploads(8)
 
@@ -114,7 +115,7 @@ import WeChatSimulator
         }
     }
 
-    @Test(.enabled { await canUnshare() }) func uploadsLeaveRoomOnASmallDisk() async throws {
+    @Test(.enabled { await canUnshare() }) func `uploads leave room on a small disk`() async throws {
         let mount = #"mkdir disk && mount -t tmpfs -o size=30m none disk && TMPDIR=disk exec "$@""#
         try await Relay.with(launcher: "unshare -Urm sh -c '\(mount)' sh") { relay in
             let uploads = try await relay.stallUploads(1)
@@ -127,7 +128,7 @@ import WeChatSimulator
     // MARK: Timeouts
 
     @Test(arguments: ["responseDelay=20", "readDelay=20"])
-    func aCallReturns504IfWeChatDoesNotRespondWithinTheCallTimeout(delay: String) async throws {
+    func `a call returns 504 if WeChat does not respond within the call timeout`(delay: String) async throws {
         try await Relay.with(wechat: "call-timeout: 1s") { relay in
             try relay.wechat.stub("upload", "{}")
             let response = try await relay.upload("upload?\(delay)")
@@ -137,14 +138,14 @@ import WeChatSimulator
         }
     }
 
-    @Test func aSlowUploadDoesNotCountTowardTheCallTimeout() async throws {
+    @Test func `a slow upload does not count toward the call timeout`() async throws {
         try await Relay.with(wechat: "call-timeout: 2s") { relay in
             try relay.wechat.stub("upload", "{}")
             #expect(try await relay.stallUploads(1, seconds: 4).successCount == 1)
         }
     }
 
-    @Test(.enabled(if: isLongRun)) func byDefaultCallsSurviveAFortySecondStallAndAShutdown() async throws {
+    @Test(.enabled(if: isLongRun)) func `by default, calls survive a forty-second stall and a shutdown`() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("upload", "{}")
             async let slowResponse = relay.upload("upload?responseDelay=40")
@@ -158,7 +159,7 @@ import WeChatSimulator
 
     // MARK: Per-app base URL
 
-    @Test func anAppUsesItsOwnBaseURLAndPicksUpAChangeOnReload() async throws {
+    @Test func `an app uses its own base URL and picks up a change on reload`() async throws {
         try await Machine.with { machine in
             let first = try await ScriptedWeChat(in: machine.sandbox)
             let second = try await ScriptedWeChat(in: machine.sandbox)
@@ -186,7 +187,7 @@ import WeChatSimulator
         try machine.configure("  - { appid: hr, \(wecom) }\n" + Relay.clients)
     }
 
-    @Test func aPrivateServerIsCheckedWithoutTheProxyEvenIfWeChatIsUnreachable() async throws {
+    @Test func `a private server is checked without the proxy even if WeChat is unreachable`() async throws {
         try await Machine.with { machine in
             let own = try await ScriptedWeChat(in: machine.sandbox)
             let app = "  - { appid: own, secret: { value: \(appSecret) }, base-url: '\(own.url)' }\n"

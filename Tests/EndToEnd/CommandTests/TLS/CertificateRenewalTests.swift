@@ -8,7 +8,7 @@ import WeChatSimulator
 @Suite struct CertificateRenewalTests {
     // MARK: Renewal
 
-    @Test func swappingTheDataSymlinkRenewsTheCertificateWithoutDroppingConnections() async throws {
+    @Test func `swapping the data symlink renews the certificate without dropping connections`() async throws {
         let client = """
             import http.client, os, ssl, sys, time
             connection = http.client.HTTPSConnection(sys.argv[1], context=ssl.create_default_context(cafile="old.pem"))
@@ -37,7 +37,7 @@ import WeChatSimulator
     }
 
     @Test(arguments: ["sed -i 's/id: ops/id: other/; s/a-client-key/another-key/' a.yaml", "echo '[ {' >>a.yaml"])
-    func renewalIgnoresEditsToTheConfigurationFile(edit: String) async throws {
+    func `renewal ignores edits to the configuration file`(edit: String) async throws {
         try await TLSNode.with { node in
             try await node.machine.run(edit).checked()
             try await node.makeCertificate("new")
@@ -48,7 +48,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func thePublicPortRenewsItsOwnCertificateAndClosesOnShutdown() async throws {
+    @Test func `the public port renews its own certificate and closes on shutdown`() async throws {
         try await Machine.with { machine in
             for name in ["old", "new"] {
                 _ = try await Certificate.make(in: machine.sandbox, as: name)
@@ -74,7 +74,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aMismatchedCertificateAndKeyRaiseAnAlarmUntilBothAreRenewed() async throws {
+    @Test func `a mismatched certificate and key raise an alarm until both are renewed`() async throws {
         try await TLSNode.with { node in
             try await node.makeCertificate("new")
 
@@ -90,7 +90,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aFileThatHangsIsReportedAndDoesNotStopTheNextRenewal() async throws {
+    @Test func `a file that hangs is reported and does not stop the next renewal`() async throws {
         try await TLSNode.with { node in
             try await node.machine.makeBlockingPipe("pipe")
             try await node.machine.run("ln -sf ../pipe tls/tls.crt").checked()
@@ -105,7 +105,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func theNodeWatchesTheNewCertificatePathsAfterAReload() async throws {
+    @Test func `the node watches the new certificate paths after a reload`() async throws {
         try await TLSNode.with { node in
             try await node.makeCertificate("other")
             let otherPaths = "s|tls/tls.crt|other.pem|; s|tls/tls.key|other.pem.key|"
@@ -120,7 +120,7 @@ import WeChatSimulator
 
     // MARK: Expiry
 
-    @Test func anAlarmIsRaisedFourteenDaysBeforeExpiryAndClearsOnRenewal() async throws {
+    @Test func `an alarm is raised fourteen days before expiry and clears on renewal`() async throws {
         try await TLSNode.with(daysLeft: 14) { node in
             let message = "the certificate in node.tls on node a expires in 1"
             try await node.waitUntil("/status", contains: message)
@@ -134,7 +134,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func anExpiredCertificateInTheChainIsCritical() async throws {
+    @Test func `an expired certificate in the chain is critical`() async throws {
         try await TLSNode.with { node in
             _ = try await Certificate.make(in: node.machine.sandbox, as: "issuer", isExpired: true)
             try await node.makeCertificate("new")
@@ -151,7 +151,7 @@ import WeChatSimulator
     // MARK: Redis
 
     @Test(arguments: ["SSL_CERT_FILE=tls.pem", "SSL_CERT_FILE=missing SSL_CERT_DIR=missing:authorities"])
-    func redisTLSUsesTheOpenSSLEnvironmentVariablesIfNoCAIsConfigured(variables: String) async throws {
+    func `Redis TLS uses the OpenSSL environment variables if no CA is configured`(variables: String) async throws {
         try await Machine.with { machine in
             let certificate = try await Certificate.make(in: machine.sandbox)
             try await machine.run("mkdir authorities && cp tls.pem authorities && openssl rehash authorities").checked()
@@ -177,7 +177,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func anExpiringRedisCertificateRaisesAnAlarmOnEveryNodeUntilItIsRenewed() async throws {
+    @Test func `an expiring Redis certificate raises an alarm on every node until it is renewed`() async throws {
         try await Machine.with { machine in
             // Each certificate is self-signed, and both Redis and the nodes use it.
             let old = try await Certificate.make(in: machine.sandbox, as: "old", days: 3)

@@ -30,7 +30,7 @@ import Testing
         print(tls.version())
         """
 
-    @Test func aClientHelloSplitAcrossTwoRecordsIsAccepted() async throws {
+    @Test func `a ClientHello split across two records is accepted`() async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: "rsa:2048")
             try await machine.start().waitFor("code=listening")
@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test(arguments: ["rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-384"])
-    func commonKeyTypesWorkWithTLS12AndTLS13(key: String) async throws {
+    func `common key types work with TLS 1.2 and TLS 1.3`(key: String) async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: key)
             try await machine.start().waitFor("code=listening")
@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    @Test func aShortKeyIsRejected() async throws {
+    @Test func `a short key is rejected`() async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: "rsa:1024")
 
@@ -67,7 +67,7 @@ import Testing
         }
     }
 
-    @Test func aSHA1SignatureIsRejected() async throws {
+    @Test func `a SHA-1 signature is rejected`() async throws {
         try await Machine.with { machine in
             try await machine.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.pem")
                 .checked()

@@ -9,7 +9,7 @@ import Testing
     /// TLS 1.2 needs an RSA key to negotiate DHE.
     private static let key = "rsa:2048"
 
-    @Test func theServerNegotiatesOnlyCheapCurves() async throws {
+    @Test func `the server negotiates only cheap curves`() async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: Self.key)
             try await machine.start("\(Self.noOpenSSLConfig) wxkeeper serve --config a.yaml").waitFor("code=listening")
@@ -27,14 +27,14 @@ import Testing
         }
     }
 
-    @Test(arguments: ["rediss", "https"]) func outgoingTLSRejectsExpensiveGroups(scheme: String) async throws {
+    @Test(arguments: ["rediss", "https"]) func `outgoing TLS rejects expensive groups`(scheme: String) async throws {
         try await expect("FAILURE", from: scheme, serverOptions: "-tls1_3 -groups ffdhe8192")
         try await expect("ESTABLISHED", from: scheme, serverOptions: "-tls1_2")
     }
 
     /// Some builds of libssl have no DHE at all.
     @Test(.enabled { try await ProcessResult(running: "openssl", ["ciphers", "kDHE"]).output.contains("DHE") })
-    func redisConnectionsRejectDHE() async throws {
+    func `Redis connections reject DHE`() async throws {
         try await expect("FAILURE", from: "rediss", serverOptions: "-tls1_2 -cipher kDHE")
     }
 

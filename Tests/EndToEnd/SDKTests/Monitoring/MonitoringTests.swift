@@ -11,7 +11,7 @@ import WeChatSimulator
     private let shop = "wxshop"
     private let blog = "wxblog"
 
-    @Test func alertsFireAndEveryQueryMatchesRealSeries() async throws {
+    @Test func `alerts fire, and every query matches real series`() async throws {
         var plan = ClusterPlan()
         plan.apps = [LabApp(shop, settings: "name: Shop"), LabApp(blog, .classic, settings: "name: Blog")]
         plan.apps[1].simulated.callsPerDay = ["/cgi-bin/message/send": 1]

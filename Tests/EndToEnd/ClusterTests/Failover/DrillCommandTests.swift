@@ -1,0 +1,94 @@
+import Basics
+import KeeperCore
+import TestSupport
+import Testing
+
+/// Tests `wxkeeper drill`.
+@Suite struct DrillCommandTests {
+    private struct Counts: Decodable, Equatable {
+        let failed: Int
+        let takeovers: Int
+        let rotations: Int
+    }
+
+    @Test func `the drill passes through the shipped balancers without a new token`() async throws {
+        let key = "the-key-for-one-app-only"
+        try await withCluster {
+            $0.apps.append(LabApp(classic, .classic))
+            $0.balancers = Balancer.installed
+            $0.clients = ["{ id: drill, key: { value: \(key) }, apps: [\(classic)], can: [read, observe, operate] }"]
+        } do: { cluster in
+            let issuedBefore = cluster.issuedTokens
+            try await cluster.waitForHeartbeats()
+            // For a moment after an import, the heartbeats still say that the nodes differ.
+            try await cluster.front.using(key: cluster.plan.adminKey).run("app", "import", classic).checked()
+            for front in cluster.fronts {
+                let output = try await front.using(key: key).run("drill", "--json").checked()
+
+                #expect(try JSON.decode(from: output.utf8) == Counts(failed: 0, takeovers: 1, rotations: 0))
+            }
+            #expect(cluster.issuedTokens == issuedBefore)
+        }
+    }
+
+    @Test func `a drill that only watches blames a balancer without health checks or retries`() async throws {
+        try await withCluster {
+            $0.leaseTTL = .seconds(3)
+        } do: { cluster in
+            let front = try await startNaiveBalancer(for: cluster)
+            let drill = try await cluster.sandbox.start(
+                "wxkeeper",
+                ["drill", "--watch", "1h"],
+                environment: front.variables
+            )
+            try await drill.waitFor("is the leader")
+
+            try await cluster.leader().kill()
+            try await drill.waitFor("took over")
+            try await drill.waitFor("reads began to fail")
+            drill.send(.interrupt)
+
+            #expect(try await drill.ended() == .exited(1))
+            #expect(
+                drill.output.contains(/reads failed .* the load balancer returned HTTP 503.* health checks .* retry/)
+            )
+        }
+    }
+
+    @Test func `the leader does not step down if reports could not reach its successor`() async throws {
+        try await withCluster {
+            $0.nodes = 2
+            $0.relays = [.peers]
+        } do: { cluster in
+            let leader = try await cluster.leader()
+            let follower = try await cluster.follower()
+            try await eventually(leader.http, shows: #""name":"\#(follower.name)""#)
+            try follower.relay(.peers).cut(.refused)
+
+            let drill = try await leader.http.run("drill")
+
+            #expect(drill.terminationStatus == .exited(1))
+            #expect((drill.output + drill.errors).contains("cannot reach node \(follower.name) at http://127.0.0.1:"))
+            #expect(await leader.isLeader)
+        }
+    }
+
+    private func startNaiveBalancer(for cluster: Cluster) async throws -> LabClient {
+        var front = cluster.front
+        front.port = try cluster.sandbox.port()
+        let servers = cluster.nodes.map { "server \($0.name) 127.0.0.1:\($0.http.port)\n" }
+        let configuration = """
+            global
+                maxconn 200
+            listen naive
+                mode http
+                bind 127.0.0.1:\(front.port)
+                retries 0
+            \(servers.joined())
+            """
+        let file = try cluster.sandbox.write(configuration, to: "naive.cfg")
+        let balancer = try await cluster.sandbox.start("haproxy", ["-db", "-f", file])
+        try await balancer.waitUntil("HAProxy is listening") { await front.isOK("/livez") }
+        return front
+    }
+}

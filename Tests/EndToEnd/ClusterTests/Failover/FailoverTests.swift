@@ -1,0 +1,80 @@
+import CurlClient
+import KeeperCore
+import TestSupport
+import Testing
+import WeChatSimulator
+
+/// Tests failures of nodes, mostly by running drills.
+@Suite struct FailoverTests {
+    @Test func `killing the leader during a call causes one extra rotation`() async throws {
+        try await expectDrillToPass("kill-leader-in-call")
+    }
+
+    @Test func `a partitioned leader is replaced over TLS`() async throws {
+        try await expectDrillToPass("cut-leader", hasTLS: true)
+    }
+
+    @Test func `a node that cannot reach WeChat stops getting calls and logins`() async throws {
+        try await expectDrillToPass("wechat-refused")
+    }
+
+    @Test func `restoring an old backup does not bring back an invalid token`() async throws {
+        try await expectDrillToPass("redis-restore")
+    }
+
+    @Test func `the token survives killing all nodes`() async throws {
+        try await withCluster {
+            $0.leaseTTL = .seconds(3)
+        } do: { cluster in
+            for node in cluster.nodes {
+                await node.kill()
+            }
+            try await cluster.recover()
+
+            #expect(cluster.wechat.calls.count(where: \.isForced) == 0)
+            #expect(cluster.issuedTokens == 1)
+        }
+    }
+
+    @Test(.enabled(if: isLongRun))
+    func `a flood of pipelined status requests does not cause a failover`() async throws {
+        let connections = 400
+        let totalBytes = 2_900_000
+        // The script sends its input over each connection, and prints the first status line that says 200.
+        let flood = """
+            port=$0
+            IFS= read -rd '' requests
+            for _ in {1..\(connections)}; do
+                exec {socket}<>/dev/tcp/127.0.0.1/$port
+                sockets+=($socket)
+            done
+            for socket in ${sockets[@]}; do
+                printf %s "$requests" >&$socket
+            done
+            sleep 1
+            for socket in ${sockets[@]}; do
+                head -1 <&$socket | grep " 200" && break
+            done
+            """
+
+        try await withCluster {
+            $0.leaseTTL = .seconds(3)
+            $0.apps = (1...50).map { LabApp("wx\($0)") }
+        } do: { cluster in
+            let leader = try await cluster.leader()
+            let termsBefore = cluster.terms
+            let request = "GET /status HTTP/1.1\r\nHost: n\r\nAuthorization: Bearer \(cluster.plan.key)\r\n\r\n"
+            let requests = String(repeating: request, count: totalBytes / connections / request.utf8.count)
+
+            let script = try await ProcessResult(
+                running: "bash",
+                ["-c", flood, "\(leader.http.port)"],
+                input: requests
+            )
+            #expect(script.output.contains("200"))
+
+            try await Task.sleep(for: .seconds(3))
+            #expect(cluster.terms == termsBefore)
+        }
+    }
+}
