@@ -397,8 +397,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(
             name: "TokenAPITests",
             dependencies: [
-                "Basics", "Console", "HTTPServer", "KeeperCore", "KeeperServer", "Localization", "ServerFixtures",
-                "TestSupport", "TokenAPI", "WeChatAPI",
+                "Basics", "Console", "HTTPServer", "KeeperCore", "KeeperNode", "KeeperServer", "Localization",
+                "ServerFixtures", "TestSupport", "TokenAPI", "WeChatAPI",
             ]
         ),
     ],

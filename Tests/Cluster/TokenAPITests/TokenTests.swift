@@ -1,4 +1,5 @@
 import Basics
+import KeeperNode
 import Localization
 import TestSupport
 import Testing
@@ -90,25 +91,34 @@ import WeChatAPI
         }
     }
 
-    @Test func `a report replaces only the current token, and the log says who sent it`() async throws {
+    @Test func `a report reaches the node as the fingerprint of the reported token`() async throws {
         try await TestServer.with { node in
-            let first = try await node.report("token-wx1")
-            #expect(first["access_token"] == "token-wx1-new")
-            #expect(first["refreshed"] == "true")
+            _ = try await node.report("an-old-token")
 
-            let second = try await node.report("token-wx1")
-            #expect(second["access_token"] == "token-wx1-new")
-            #expect(second["refreshed"] == "false")
+            #expect(node.fake.refreshRequests.map(\.reason) == [.report(Token("an-old-token").fingerprint)])
+            #expect(node.fake.refreshRequests.map(\.credentialID.description) == ["wx1"])
+        }
+    }
 
-            let audit = node.log.lines.filter { $0.contains("audit=true") }
-            #expect(audit.count { $0.contains("client=shop") } == 1)
+    @Test(arguments: [true, false])
+    func `a report returns the node's verdict, and is audited if it caused a refresh`(isRefreshed: Bool) async throws {
+        try await TestServer.with { node in
+            node.fake.stubGrant(for: "wx1", isRefreshed: isRefreshed)
+
+            let reply = try await node.report("token-old")
+
+            #expect(reply["access_token"] == "token-wx1")
+            #expect(reply["refreshed"] == "\(isRefreshed)")
+            let audit = node.log.lines.filter { $0.contains("audit=true") && $0.contains("client=shop") }
+            #expect(audit.count == (isRefreshed ? 1 : 0))
+            #expect(node.logLineCount(containing: "token-old") == 0)
             #expect(node.logLineCount(containing: "token-wx1") == 0)
         }
     }
 
     @Test func `reporting a token that WeChat accepts returns still_valid`() async throws {
         try await TestServer.with { node in
-            node.fake.stubStillValidResponse(for: "wx1")
+            node.fake.stubGrant(for: "wx1", isStillValid: true)
             let reply = try await node.report("x")
             #expect(reply["still_valid"] == "true")
         }

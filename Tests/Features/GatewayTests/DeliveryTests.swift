@@ -37,7 +37,7 @@ import WeChatSimulator
             #expect(try await attemptCount(under: .status(502), at: node, wechat) == 1)
             #expect(try await attemptCount(under: .error(42001), at: node, wechat) == 2)
 
-            node.fake.stubStillValidResponse(for: "wx1")
+            node.fake.stubGrant(for: "wx1", isStillValid: true)
             #expect(try await attemptCount(under: .error(40001), at: node, wechat) == 1)
         }
     }

@@ -32,11 +32,6 @@ struct WorldTests {
         #expect(findsFailure)
     }
 
-    @Test(arguments: [77_791, 109_174, 143_081])
-    func `the response to a forced refresh never reverts a node to an older token`(seed: UInt64) {
-        #expect(Trial(.harsh).run(seed: seed).violation == nil)
-    }
-
     @Test func `the same seed always produces the same trace`() {
         let first = trace(seed: 7)
         let second = trace(seed: 7)

@@ -115,12 +115,12 @@ final class FakeNode: NodeAPI {
         with { $0.snapshot = Snapshot(node: $0.snapshot.node, credentials: credentials) }
     }
 
-    /// Makes all subsequent reports return the app's current token, marked as still valid.
-    func stubStillValidResponse(for id: String) {
+    /// Makes all subsequent reports return the app's current token with this verdict.
+    func stubGrant(for id: String, isRefreshed: Bool = false, isStillValid: Bool = false) {
         with { state in
             guard let credential = state.snapshot.credentials[CredentialID(parsing: id)]?.credential else { return }
             state.refreshResponse = .token(
-                .init(credential: credential, time: .origin, isRefreshed: false, isStillValid: true)
+                .init(credential: credential, time: .origin, isRefreshed: isRefreshed, isStillValid: isStillValid)
             )
         }
     }
