@@ -65,12 +65,9 @@ struct Target {
         let declarationKind = #"(?:(?:struct|class|enum|protocol|typealias|func|let|var) )?"#
         let statement = #"^\#(attributes)\#(accessLevel)import \#(declarationKind)(\w+)"#
 
-        // A multi-line string may hold a program in another language, with imports of its own.
-        let multiLineString = #"(?s)""".*?""""#
-
         var modules: Set<String> = []
         for file in try Repository.files(in: folder, endingIn: ".swift") {
-            let code = try Repository.text(of: file).removingMatches(of: multiLineString)
+            let code = try Repository.text(of: file)
             modules.formUnion(try code.captures(of: statement))
         }
         return modules

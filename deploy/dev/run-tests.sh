@@ -104,17 +104,6 @@ is_concurrent() {
     [[ " ${concurrent_groups[*]} " == *" $1 "* ]]
 }
 
-# Several tests count today's usage on real nodes, and those counters reset at midnight Beijing time (UTC+8).
-wait_if_near_midnight() {
-    local day=86400 margin=300
-    local beijing_time=$((EPOCHSECONDS + 8 * 3600))
-    local seconds_left=$((day - beijing_time % day))
-    if ((seconds_left < margin)); then
-        echo "waiting $seconds_left seconds for the usage counters to reset at midnight Beijing time"
-        sleep "$seconds_left"
-    fi
-}
-
 # tests_that OUTCOME GROUP: prints the log's line for each test that passed, failed or was skipped.
 tests_that() {
     grep --text --extended-regexp "^[^ ]+ +Test .* $1( after [0-9.]+ seconds|\.$|: )" "$logs/$2.log" |
@@ -178,11 +167,9 @@ mkdir -p "$logs"
 for group in "${groups[@]}"; do
     rm -f "$logs/$group.result"
     if is_concurrent "$group"; then
-        wait_if_near_midnight
         record_group "$group" &
     else
         wait
-        wait_if_near_midnight
         record_group "$group"
     fi
 done

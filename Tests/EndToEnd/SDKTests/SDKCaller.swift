@@ -85,21 +85,8 @@ struct SDKCaller {
 
     /// Compiles the Java and Go clients once, with the classes from the SDK guide, and returns their directory.
     fileprivate static let build = Task {
-        let script = """
-            programs=$0 examples=$1
-            mkdir -p build/keeper
-            cd build
-
-            javac --release 8 -d . "$examples/Keeper.java"
-            javac -encoding UTF-8 -d . "$programs/Client.java"
-
-            cp "$programs/client.go" .
-            cp "$examples/keeper.go" keeper
-            printf 'module client\\ngo 1.19\\n' > go.mod
-            HOME="$PWD" GOPROXY=off go build -buildvcs=false
-            """
-        let arguments = ["-ec", script, SDKPaths.programs, SDKPaths.examples]
-        try await ProcessResult(running: "sh", arguments, in: SDKPaths.installation, within: .seconds(300)).checked()
+        let arguments = [SDKPaths.programs + "/build-clients.sh", SDKPaths.programs, SDKPaths.examples]
+        try await ProcessResult(running: "bash", arguments, in: SDKPaths.installation, within: .seconds(300)).checked()
         return SDKPaths.installation + "/build"
     }
 }

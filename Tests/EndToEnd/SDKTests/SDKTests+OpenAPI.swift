@@ -3,7 +3,7 @@ import Testing
 
 extension SDKTests {
     /// Schemathesis sends valid and invalid requests, and compares the responses with `openapi.yaml`.
-    @Test(.enabled(if: isLongRun))
+    @Test(.enabled(if: isLongRun, "needs --long"))
     func `responses match the OpenAPI document`() async throws {
         var plan = ClusterPlan()
         plan.nodes = 2

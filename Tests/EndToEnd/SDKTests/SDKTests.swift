@@ -160,7 +160,7 @@ struct SDKTests {
     }
 
     /// The outcome of in-flight calls is lost with the node, so their senders must get an error.
-    @Test(.enabled(if: isLongRun))
+    @Test(.enabled(if: isLongRun, "needs --long"))
     func `killing the leader fails only its in-flight messages`() async throws {
         try await sendMessages { cluster, _ in
             try await cluster.leader().kill()

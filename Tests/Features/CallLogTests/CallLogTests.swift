@@ -164,14 +164,34 @@ import Testing
                 "shop wx1 /token 2 0", "bot wx1 /cgi-bin/message/custom/send 1 0", "bot wx1 /cgi-bin/token 1 0",
                 "shop wx1 /jssdk/config 1 0", "shop wx1 /ticket 1 1", "shop wx1 /token/refresh 1 0",
             ]
-            #expect(usage.usage.map { "\($0.client) \($0.appid) \($0.path) \($0.calls) \($0.failed)" } == expected)
-            #expect(usage.hours.map(\.hour) == Array(0..<24))
-            #expect(usage.hours.map(\.reads).reduce(0, +) == 6)
+            let rows = usage.map { key, counts in
+                "\(key.client) \(key.app) \(key.path) \(counts.calls) \(counts.failed)"
+            }
+            #expect(rows.sorted() == expected.sorted())
+            #expect(usage.values.map(\.reads).reduce(0, +) == 6)
             #expect(try await node.calls(atLeast: 1).calls.count == 1)
+        }
+    }
 
-            let filtered = try await node.usage(atLeast: 7, "?client=shop&limit=2")
-            #expect(filtered.usage.map(\.path) == ["/token", "/jssdk/config"])
-            #expect(filtered.clients.map(\.client) == ["shop", "bot"])
+    @Test func `the usage lists the busiest paths first, and a filter does not change the totals`() async throws {
+        try await TestServer.withRecording { node in
+            let recorder = node.server.callLog.traffic.recorder
+            for (client, path, count) in [("shop", "/b", 1), ("shop", "/a", 1), ("shop", "/c", 3), ("bot", "/d", 2)] {
+                let key = UsageKey(client: client, app: "wx1", path: path)
+                recorder.recordRead(key, hasFailed: false, count: count, at: noon)
+            }
+
+            var body = ""
+            try await eventually("the usage has every read", every: .milliseconds(200)) {
+                let target = "/usage?day=\(BeijingDay(of: noon))&client=shop&limit=2"
+                body = try await node.get(target, key: "watcher-key").body
+                return body.contains("bot")
+            }
+            let usage: UsageDocument = try JSON.decode(from: body.utf8)
+            #expect(usage.usage.map(\.path) == ["/c", "/a"])
+            #expect(usage.clients.map(\.client) == ["shop", "bot"])
+            #expect(usage.hours.map(\.hour) == Array(0..<24))
+            #expect(usage.hours[12].reads == 7)
         }
     }
 

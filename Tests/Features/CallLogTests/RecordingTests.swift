@@ -83,7 +83,7 @@ import Testing
         try await withStore { store in
             var node = TestNode("a", store: store)
             for number in 0..<2500 {
-                node.recorder.recordRead(UsageKey(client: "shop", app: "wx\(number)", path: "/token"), hasFailed: false)
+                node.readToken(of: "wx\(number)")
             }
             await node.writer.flush()
             node.call("/a/send", client: "shop")
@@ -96,7 +96,7 @@ import Testing
 
     @Test func `a node keeps a bounded number of usage rows in memory`() {
         var ledger = UsageLedger(
-            day: BeijingDay(of: .now),
+            day: BeijingDay(of: noon),
             store: SQLiteTrafficStore(folder: "/nonexistent"),
             keyring: keyring
         )
@@ -109,7 +109,7 @@ import Testing
 
     @Test func `a day ends at midnight in Beijing`() async throws {
         try await withStore { store in
-            let today = BeijingDay(of: .now)
+            let today = BeijingDay(of: noon)
             let midnight = (today.number * 24 - 8) * 3_600_000
             var node = TestNode(store: store)
             node.call(at: Date(unixMilliseconds: midnight - 1))
@@ -133,7 +133,7 @@ import Testing
             node.recorder.recordUse(ofKey: [1], from: .unspecified)
             for _ in 1...2 {
                 node.call()
-                node.recorder.recordRead(UsageKey(client: "shop", app: "wx1", path: "/token"), hasFailed: false)
+                node.readToken(of: "wx1")
                 await node.writer.flush()
             }
             #expect(node.recorder.losses.calls == 2)

@@ -21,10 +21,14 @@ struct TestNode {
         writer = TrafficWriter(store: store, keyring: keyring, recorder: recorder, logger: log.logger)
     }
 
-    func call(_ path: String = "/a/send", client: String = "shop", errcode: Int = 0, at time: Date = .now) {
+    func call(_ path: String = "/a/send", client: String = "shop", errcode: Int = 0, at time: Date = noon) {
         var call = CallRecord(at: time, client: client, app: "wx1", path: path)
         call.errcode = errcode
         recorder.recordCall(call)
+    }
+
+    func readToken(of app: String) {
+        recorder.recordRead(UsageKey(client: "shop", app: app, path: "/token"), hasFailed: false, at: noon)
     }
 }
 
@@ -40,7 +44,7 @@ func withStore(_ body: (SQLiteTrafficStore) async throws -> Void) async throws {
 }
 
 extension TrafficStore {
-    func usage(on day: BeijingDay = BeijingDay(of: .now)) async throws -> DayUsage {
+    func usage(on day: BeijingDay = BeijingDay(of: noon)) async throws -> DayUsage {
         try await UsageReader(store: self, keyring: keyring).read(day)
     }
 

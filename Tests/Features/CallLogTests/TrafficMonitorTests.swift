@@ -1,6 +1,7 @@
 import Basics
 import FoundationEssentials
 import KeeperCore
+import TestSupport
 import Testing
 
 @testable import Alarms
@@ -21,7 +22,7 @@ import Testing
 
     @Test func `a node whose writes keep failing reports the failure and sends its own alarms`() async throws {
         try await withStore { store in
-            var rejection = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a/send")
+            var rejection = CallRecord(at: noon, client: "shop", app: "wx1", path: "/a/send")
             rejection.errcode = 45009
             let full = StoreError.rejected(.redis(.outOfMemory))
 

@@ -120,7 +120,7 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: isLongRun))
+    @Test(.enabled(if: isLongRun, "needs --long"))
     func `the number of pushes held without a response is limited`() async throws {
         try await TestServer.with(Self.configuration()) { node in
             var stalled = try await stallLargeBodies(on: node)

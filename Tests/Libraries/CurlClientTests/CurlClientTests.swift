@@ -42,15 +42,7 @@ struct CurlClientTests {
     @Test func `the next address is tried if the first does not respond`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
             try await Sandbox.with { sandbox in
-                // The kernel ignores new connections while a listener's queue is full.
-                let script = """
-                    import socket, time
-                    listener = socket.create_server(("127.0.0.2", \(server.port)), backlog=0)
-                    queued = socket.create_connection(listener.getsockname())
-                    print("full")
-                    time.sleep(600)
-                    """
-                try await sandbox.start("python3", ["-uc", script]).waitFor("full")
+                try await sandbox.start(TestProgram.path("full_listener.py"), ["\(server.port)"]).waitFor("full")
                 let client = CurlClient(hostNames: HostNames { _ in .success(["127.0.0.2", "127.0.0.1"]) })
                 var request = try makeRequest(to: "http://wechat.example:\(server.port)")
                 request.connectTimeout = .seconds(10)

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import HTTPServer
 import TestSupport
 
@@ -42,14 +43,20 @@ extension TestServer {
         return document!
     }
 
-    /// Returns today's usage once it reaches `count` requests.
-    func usage(atLeast count: Int, _ query: String = "") async throws -> UsageDocument {
-        var document: UsageDocument?
+    /// Returns the usage once it reaches `count` requests.
+    ///
+    /// It includes yesterday, because the test may have started before midnight in Beijing.
+    func usage(atLeast count: Int) async throws -> [UsageKey: UsageCounts] {
+        var rows: [UsageKey: UsageCounts] = [:]
         try await eventually("the usage has \(count) requests", every: .milliseconds(200)) {
-            document = try await JSON.decode(from: get("/usage" + query, key: "watcher-key").body.utf8)
-            let total = document?.clients.map(\.calls).reduce(0, +) ?? 0
-            return total >= count
+            let today = BeijingDay(of: .now)
+            rows = try await server.callLog.traffic.usage(on: today).rows
+            let yesterday = try await server.callLog.traffic.usage(on: BeijingDay(number: today.number - 1))
+            for (key, counts) in yesterday.rows {
+                rows[key, default: UsageCounts()] += counts
+            }
+            return rows.values.map(\.calls).reduce(0, +) >= count
         }
-        return document!
+        return rows
     }
 }

@@ -5,36 +5,6 @@ import Testing
 ///
 /// A script stands in for the nodes, so the tests can see exactly what the balancer forwards.
 @Suite struct BalancerAccessTests {
-    /// A stub node that is live but never ready.
-    ///
-    /// It echoes each request, or disconnects if the path ends in `drop`.
-    private static let nodeScript = """
-        import http.server, sys, threading
-
-        class Node(http.server.BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
-            def respond(self):
-                body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
-                if self.path.endswith("drop"):
-                    print("dropped", self.command, self.path, flush=True)
-                    self.close_connection = True
-                    return
-                text = f"got {self.command} {self.headers['Host']} {self.headers['X-Forwarded-Proto']} {body}"
-                self.send_response(503 if self.path == "/readyz" else 200)
-                self.send_header("Content-Length", len(text))
-                self.end_headers()
-                self.wfile.write(text.encode())
-
-            do_GET = do_POST = do_PUT = do_DELETE = respond
-
-            def log_message(self, *arguments):
-                pass
-
-        for port in sys.argv[1:]:
-            threading.Thread(target=http.server.ThreadingHTTPServer(("127.0.0.1", int(port)), Node).serve_forever).start()
-        """
-
     /// The lab's balancers treat this loopback range as public.
     private let fromPublicAddress = ["--interface", "127.1.0.1"]
 
@@ -102,7 +72,7 @@ import Testing
             $0.startsNodes = false
         } do: { cluster in
             let ports = cluster.nodes.map { "\($0.http.port)" }
-            let nodes = try await cluster.sandbox.start("python3", ["-c", Self.nodeScript] + ports)
+            let nodes = try await cluster.sandbox.start(TestProgram.path("echo_nodes.py"), ports)
 
             for front in cluster.fronts {
                 try await eventually("the balancer finds a node") { await front.isOK("/livez") }

@@ -5,6 +5,16 @@ import WeChatSimulator
 
 /// Tests the configurations in `deploy/haproxy` and `deploy/nginx`.
 @Suite struct BalancerTests {
+    @Test(.enabled(if: hasNginx, "needs nginx; without it, the other balancer tests cover only HAProxy"))
+    func `a token can be read through nginx`() async throws {
+        try await withCluster {
+            $0.balancers = [.nginx]
+        } do: { cluster in
+            let token = try await cluster.token(of: stable)
+            try await eventually(cluster.front, shows: token, at: "/token?appid=\(stable)")
+        }
+    }
+
     @Test func `requests are still forwarded when no node has a token`() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed

@@ -24,10 +24,7 @@ import WeChatSimulator
                 #expect(node.log.contains("quota-exceeded") == (node === leader))
             }
 
-            let dumpAllKeys =
-                "local all = '' for _, key in ipairs(redis.call('KEYS', '*')) do "
-                + "all = all .. key .. redis.call('DUMP', key) end return (all:gsub('[^%w/-]', ''))"
-            let stored = try await cluster.redis.run("EVAL", dumpAllKeys, "0")
+            let stored = try await cluster.redis.run("EVAL", TestProgram.source("dump_as_text.lua"), "0")
             #expect(stored.contains("usage"))
             #expect(!["greedy", "caller", "cgi-bin", rid].contains(where: stored.contains))
 
@@ -39,10 +36,11 @@ import WeChatSimulator
 
     @Test func `totals stay exact when nodes stop immediately after a call`() async throws {
         try await withTrafficCluster { cluster in
+            let clock = try await cluster.sandbox.clockAtNoon()
             for node in cluster.nodes + cluster.nodes {
                 try await send(3, to: node, key: Self.greedyKey)
                 try await node.stop()
-                try await node.start()
+                try await node.start(environment: clock)
                 try await cluster.recover()
             }
             try await cluster.waitUntilAllNodesShow(#"{"calls":12,"client":"greedy","failed":0}"#, at: "/usage")
@@ -70,7 +68,7 @@ import WeChatSimulator
             $0.clients = ["{ id: greedy, key: { value: \(Self.greedyKey) }, apps: all, can: [call] }"]
         } do: { cluster in
             try cluster.collectAlarms()
-            try await cluster.startNodes()
+            try await cluster.startNodes(environment: cluster.sandbox.clockAtNoon())
             try await cluster.recover()
             try await body(cluster)
         }

@@ -119,7 +119,7 @@ import WeChatSimulator
         }
     }
 
-    @Test(.enabled { await canUnshare() })
+    @Test(.enabled("needs user namespaces") { await canUnshare() })
     func `a node with a full disk accepts pushes once its backlog drains`() async throws {
         let plan = { (plan: inout ClusterPlan) in
             plan.isSingleNode = true
@@ -127,7 +127,7 @@ import WeChatSimulator
         }
         try await CallbackFixture.with(behavior: Self.isDown, plan: plan) { fixture in
             // A node keeps 128 MB free, which leaves 2 MB for events.
-            try await fixture.cluster.nodes[0].start(fixture.cluster.launcher(mounting: "130m", at: "state-a"))
+            try await fixture.cluster.startNode(withDiskSize: "130m")
 
             var messages: Set<String> = []
             try await eventually("a push is not acknowledged") {
@@ -289,17 +289,10 @@ import WeChatSimulator
 }
 
 extension Cluster {
-    /// Returns a script that mounts a tmpfs of the given size in the sandbox and then runs `wxkeeper`.
-    fileprivate func launcher(mounting size: String, at folder: String) async throws -> String {
-        let path = "\(sandbox.path)/\(folder)"
-        let mount = "mkdir -p \(path) && mount -t tmpfs -o size=\(size),mode=700 none \(path)"
-        let script = """
-            #!/bin/sh
-            exec unshare -Urm sh -c '\(mount) && exec "$@"' sh '\(try Program.find("wxkeeper"))' "$@"
-            """
-        let launcher = try sandbox.write(script, to: "wxkeeper-on-a-small-disk")
-        try await ProcessResult(running: "chmod", ["+x", launcher]).checked()
-        return launcher
+    /// Starts the first node with its state directory on a tmpfs of the given size.
+    fileprivate func startNode(withDiskSize size: String) async throws {
+        let environment = ["PROGRAM": try Program.find("wxkeeper"), "SIZE": size, "FOLDER": sandbox.path + "/state-a"]
+        try await nodes[0].start(TestProgram.path("with_small_disk.sh"), environment: environment)
     }
 }
 

@@ -233,11 +233,9 @@ private final class HangingSubscriber: Sendable {
 extension Cluster {
     /// Starts all nodes with this hard limit on open files, and waits until they serve every token.
     fileprivate func startNodes(withFileLimit limit: Int) async throws {
-        let script = "#!/bin/sh\nulimit -n \(limit) && exec '\(try Program.find("wxkeeper"))' \"$@\"\n"
-        let launcher = try sandbox.write(script, to: "limited-wxkeeper")
-        try await ProcessResult(running: "chmod", ["+x", launcher]).checked()
+        let environment = ["PROGRAM": try Program.find("wxkeeper"), "LIMIT": "\(limit)"]
         for node in nodes {
-            try await node.start(launcher)
+            try await node.start(TestProgram.path("with_file_limit.sh"), environment: environment)
         }
         try await recover()
     }

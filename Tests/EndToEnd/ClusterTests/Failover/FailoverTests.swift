@@ -36,27 +36,10 @@ import WeChatSimulator
         }
     }
 
-    @Test(.enabled(if: isLongRun))
+    @Test(.enabled(if: isLongRun, "needs --long"))
     func `a flood of pipelined status requests does not cause a failover`() async throws {
         let connections = 400
         let totalBytes = 2_900_000
-        // The script sends its input over each connection, and prints the first status line that says 200.
-        let flood = """
-            port=$0
-            IFS= read -rd '' requests
-            for _ in {1..\(connections)}; do
-                exec {socket}<>/dev/tcp/127.0.0.1/$port
-                sockets+=($socket)
-            done
-            for socket in ${sockets[@]}; do
-                printf %s "$requests" >&$socket
-            done
-            sleep 1
-            for socket in ${sockets[@]}; do
-                head -1 <&$socket | grep " 200" && break
-            done
-            """
-
         try await withCluster {
             $0.leaseTTL = .seconds(3)
             $0.apps = (1...50).map { LabApp("wx\($0)") }
@@ -67,8 +50,8 @@ import WeChatSimulator
             let requests = String(repeating: request, count: totalBytes / connections / request.utf8.count)
 
             let script = try await ProcessResult(
-                running: "bash",
-                ["-c", flood, "\(leader.http.port)"],
+                running: TestProgram.path("flood.sh"),
+                ["\(leader.http.port)", "\(connections)"],
                 input: requests
             )
             #expect(script.output.contains("200"))

@@ -32,10 +32,8 @@ import WeChatSimulator
             $0.nodes = 2
             $0.startsNodes = false
         } do: { cluster in
-            let library = cluster.sandbox.path + "/freeze.so"
+            let library = try await cluster.sandbox.compileLibrary("freeze_before_fetch.c")
             let trigger = cluster.sandbox.path + "/trigger"
-            let compilation = ["-shared", "-fPIC", "-o", library, "-xc", "-"]
-            try await ProcessResult(running: "clang", compilation, input: Self.freezer).checked()
             try await cluster.startNodes(environment: ["LD_PRELOAD": library, "TRIGGER": trigger])
             try await cluster.recover()
 
@@ -89,24 +87,4 @@ import WeChatSimulator
             try await eventually("the next leader has called too") { cluster.issuedTokens >= 3 }
         }
     }
-
-    /// An `LD_PRELOAD` library that suspends the process just before it sends a token request.
-    ///
-    /// This happens after the node's last deadline check, and only if the trigger file exists.
-    private static let freezer = """
-        #include <signal.h>
-        #include <stdlib.h>
-        #include <string.h>
-        #include <sys/socket.h>
-        #include <unistd.h>
-
-        ssize_t send(int socket, const void *bytes, size_t count, int flags) {
-            const char *fetch = "GET /cgi-bin/token?";
-            int is_fetch = count > strlen(fetch) && memcmp(bytes, fetch, strlen(fetch)) == 0;
-            if (is_fetch && unlink(getenv("TRIGGER")) == 0) {
-                raise(SIGSTOP);
-            }
-            return sendto(socket, bytes, count, flags, NULL, 0);
-        }
-        """
 }

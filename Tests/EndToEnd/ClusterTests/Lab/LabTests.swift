@@ -65,20 +65,14 @@ import WeChatSimulator
     }
 
     @Test func `the simulator exits cleanly while clients are connecting`() async throws {
-        let connectAndKill = """
-            port=$0 simulator=$1
-            for count in {1..600}; do
-                exec {socket}<>/dev/tcp/127.0.0.1/$port
-                [ $count = 200 ] && kill $simulator
-            done
-            """
         try await Sandbox.with { sandbox in
             for _ in 1...5 {
                 let port = try sandbox.port()
                 let simulator = try await sandbox.start("wxkeeper-lab", ["simulate", "--listen", "127.0.0.1:\(port)"])
                 try await simulator.waitFor("\(port)")
 
-                try await ProcessResult(running: "bash", ["-c", connectAndKill, "\(port)", "\(simulator.processID)"])
+                let script = TestProgram.path("connect_and_kill.sh")
+                try await ProcessResult(running: script, ["\(port)", "\(simulator.processID)"])
                 #expect(try await simulator.ended() == .exited(0))
             }
         }

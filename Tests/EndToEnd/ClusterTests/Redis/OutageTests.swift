@@ -46,7 +46,7 @@ import WeChatSimulator
     }
 
     /// This takes 25 minutes.
-    @Test(.enabled(if: isLongRun))
+    @Test(.enabled(if: isLongRun, "needs --long"))
     func `tokens are renewed for ten lifetimes without Redis and after the last leader dies`() async throws {
         let lifetime = Duration.seconds(120)
         try await withCluster {

@@ -41,20 +41,6 @@ import WeChatSimulator
     }
 
     @Test func `forged text never appears in alarms, responses or logs`() async throws {
-        // The script tries every kind of write on every key, and `pcall` ignores those that do not fit the key's type.
-        let overwriteEverything = """
-            local forgery = ARGV[1]
-            for _, key in ipairs(redis.call('KEYS', '*')) do
-                redis.pcall('HSET', key, forgery, '', 'failure', '')
-                for _, field in ipairs(redis.pcall('HKEYS', key)) do
-                    if not tonumber(redis.call('HGET', key, field)) then
-                        redis.call('HSET', key, field, forgery)
-                    end
-                end
-                redis.pcall('LPUSH', key, forgery)
-                redis.pcall('ZADD', key, redis.call('TIME')[1] .. '999999', forgery)
-            end
-            """
         try await withCluster {
             $0.startsNodes = false
         } do: { cluster in
@@ -63,7 +49,8 @@ import WeChatSimulator
 
             var pages = ""
             await cluster.expectNoClientImpact {
-                let scriptError = try await cluster.redis.run("EVAL", overwriteEverything, "0", "https://evil.example/")
+                let script = try TestProgram.source("overwrite_everything.lua")
+                let scriptError = try await cluster.redis.run("EVAL", script, "0", "https://evil.example/")
                 #expect(scriptError == "")
 
                 try await eventually("an alarm is posted", every: .milliseconds(500)) {

@@ -14,25 +14,13 @@ struct CiphertextScan {
     /// The nonce and almost two blocks, which random bytes are very unlikely to match.
     private static let sampleBytes = 42
     private static let sampleBase64Length = sampleBytes / 3 * 4
-    private static let dump = """
-        local reads = { string = { 'GET' }, hash = { 'HVALS' }, list = { 'LRANGE', 0, -1 }, zset = { 'ZRANGE', 0, -1 } }
-        local values = {}
-        for _, key in ipairs(redis.call('KEYS', '*')) do
-          local read = reads[redis.call('TYPE', key).ok]
-          table.insert(values, redis.call(read[1], key, unpack(read, 2)))
-        end
-        return values
-        """
-
     /// The first bytes of everything that may be a ciphertext.
     private var candidates: Set<[UInt8]> = []
 
     init(of cluster: Cluster) async throws {
-        let script = """
-            redis-cli -p \(cluster.redis.port) EVAL "$0" 0 | cat - $(find \(cluster.sandbox.path)/state-* -type f) |
-                LC_ALL=C grep -aoE '[A-Za-z0-9+/]{44,}' | cut -c1-64 | sort -u
-            """
-        for run in try await ProcessResult(running: "sh", ["-c", script, Self.dump]).checked().split(separator: "\n") {
+        let arguments = ["\(cluster.redis.port)", cluster.sandbox.path]
+        let runs = try await ProcessResult(running: TestProgram.path("find_base64.sh"), arguments).checked()
+        for run in runs.split(separator: "\n") {
             // In SQLite, the bytes just before a value can look like Base64 too.
             for offset in 0...6 {
                 let text = String(run.dropFirst(offset).prefix(Self.sampleBase64Length))

@@ -15,6 +15,7 @@ import WeChatSimulator
             let cluster = fixture.cluster
             let old = cluster.plan.clusterSecret
             try await cluster.addRunTimeEntries()
+            let firstDay = try #require(await cluster.front.get("/usage")["day"])
             let backlog = try await fixture.pushMany(90)
             let issuedTokens = cluster.issuedTokens
             let oldPass = try await cluster.pass()
@@ -39,8 +40,9 @@ import WeChatSimulator
             #expect(try await cluster.front.get("/history").text.contains("wxremoved"))
             #expect(try await cluster.admin(0).get("/admin/clients/shop").text.contains("last_seen"))
             // The load makes one call for each push.
-            let usage = #""calls":\#(load.messages.count),"client":"caller""#
-            try await eventually(cluster.front, shows: usage, at: "/usage")
+            try await eventually("the usage has every call", every: .milliseconds(250)) {
+                try await cluster.countCalls(since: firstDay) == load.messages.count
+            }
 
             // WeChat's repeats of the first pushes must still be recognized.
             try await fixture.pushMany(5)
@@ -165,6 +167,18 @@ private final class RotationLoad: Sendable {
 }
 
 extension Cluster {
+    /// Adds up the usage of the client `caller` on `firstDay` and today, which differ after midnight in Beijing.
+    fileprivate func countCalls(since firstDay: String) async throws -> Int {
+        let today = try await front.get("/usage")["day"] ?? firstDay
+        var total = 0
+        for day in Set([firstDay, today]) {
+            let usage = try await front.get("/usage?day=\(day)").text
+            let match = usage.firstMatch(of: /\{"calls":(\d+),"client":"caller"/)
+            total += match.flatMap { Int($0.1) } ?? 0
+        }
+        return total
+    }
+
     /// Adds apps and a client, and leaves a removed app's token and superseded entries in Redis.
     fileprivate func addRunTimeEntries() async throws {
         let secret = Crypto.randomBytes(16).hex

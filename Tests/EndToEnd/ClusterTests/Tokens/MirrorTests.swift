@@ -21,13 +21,6 @@ import WeChatSimulator
     }
 
     @Test func `deleted mirrors are restored`() async throws {
-        let deleteMirrors = """
-            for _, key in ipairs(redis.call('KEYS', '*')) do
-                if not key:find('^wxkeeper:') then
-                    redis.call('DEL', key)
-                end
-            end
-            """
         let publishEverywhere = "publish: [wch, wxjava-mp, wxjava-ma, silenceper, wechatpy, { key: k }]"
 
         try await withCluster {
@@ -35,7 +28,7 @@ import WeChatSimulator
         } do: { cluster in
             try await eventually("all keys are written") { try await countMirrorKeys(in: cluster) == 8 }
             for _ in 1...2 {
-                try await cluster.redis.run("EVAL", deleteMirrors, "0")
+                try await cluster.redis.run("EVAL", TestProgram.source("delete_mirrors.lua"), "0")
                 try await eventually("the keys are restored", every: .milliseconds(250)) {
                     try await countMirrorKeys(in: cluster) == 8
                 }

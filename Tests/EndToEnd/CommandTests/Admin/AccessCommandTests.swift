@@ -70,24 +70,7 @@ import WeChatSimulator
         try await Machine.with { machine in
             try machine.configure()
             let node = try await machine.serve()
-            // An unfinished request keeps the process alive without its port, and SIGSTOP then holds it in that state.
-            let script = """
-                import socket, time
-                address = ("127.0.0.1", \(machine.port))
-                key = open(".local/state/wxkeeper/admin.key").read().strip()
-                request = socket.create_connection(address)
-                headers = [f"Authorization: Bearer {key}", "Host: a", "Content-Length: 9", "Expect: 100-continue"]
-                request.send("\\r\\n".join(["PUT /admin/apps/wx1 HTTP/1.1", *headers, "", ""]).encode())
-                request.recv(4096)
-                print("connected", flush=True)
-                server = None
-                while not server:
-                    try: server = socket.create_server(address)
-                    except OSError: time.sleep(0.01)
-                print("bound", flush=True)
-                while True: print(server.accept()[0].recv(4096), flush=True)
-                """
-            let impostor = try await machine.start("python3 -c '\(script)'")
+            let impostor = try await machine.start("take_port_during_shutdown.py \(machine.port)")
             try await impostor.waitFor("connected")
             node.send(.terminate)
             try await impostor.waitFor("bound")
@@ -108,17 +91,7 @@ import WeChatSimulator
             try await drill.waitFor("is the leader")
 
             await node.kill()
-            let impostor = """
-                import contextlib, socket
-                server = socket.create_server(("127.0.0.1", \(machine.port)))
-                for _ in range(30):
-                    connection = server.accept()[0]
-                    with contextlib.suppress(ConnectionError):
-                        print(connection.recv(4096))
-                        connection.send(b"HTTP/1.1 204 No Content\\r\\n\\r\\n")
-                        if connection.recv(4096): print("reused")
-                """
-            let requests = try await machine.run("python3 -c '\(impostor)'").checked()
+            let requests = try await machine.run("impostor.py \(machine.port)").checked()
 
             #expect(requests.contains("GET /token"))
             #expect(!requests.contains("Bearer"))

@@ -8,7 +8,8 @@ import WeChatSimulator
     @Test func `a single node logs calls with --log-calls and keeps them across a restart`() async throws {
         try await Machine.with { machine in
             try machine.configure(clients)
-            let node = try await machine.serve("wxkeeper serve --config a.yaml --log-calls")
+            let clock = try await machine.sandbox.clockAtNoon().map { "\($0)='\($1)'" }.joined(separator: " ")
+            let node = try await machine.serve("\(clock) wxkeeper serve --config a.yaml --log-calls")
             try await call("/cgi-bin/echo", at: machine)
             try await call("/cgi-bin/clear_quota", at: machine)
             node.send(.terminate)
@@ -16,7 +17,7 @@ import WeChatSimulator
             #expect(node.output.contains(/client=ops +code=call +errcode=0 +ms=\d+ +path=\/cgi-bin\/echo +status=200/))
             #expect(!node.output.contains("in-the-query"))
 
-            try await machine.serve()
+            try await machine.serve("\(clock) wxkeeper serve --config a.yaml")
             let failed = try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper calls --failed").checked()
             #expect(failed.contains(/ops +wx\w+ +\/cgi-bin\/clear_quota +200 +48001/))
             #expect(failed.contains("gateway.blocked.quota: /cgi-bin/clear_quota is never forwarded"))

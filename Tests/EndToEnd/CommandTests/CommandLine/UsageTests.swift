@@ -14,12 +14,9 @@ import Testing
 
     @Test func `arguments survive a preloaded library that sets a variable`() async throws {
         try await Machine.with { machine in
-            // A constructor would run after the Swift runtime's. Like libfaketime, intercept an earlier call.
-            let source = #"int __cxa_atexit(void) { return setenv("FAKETIME_SHARED", "1", 0); }"#
-            try machine.sandbox.write(source, to: "early.c")
-            try await machine.run("clang -shared -fPIC -include stdlib.h -o early.so early.c").checked()
+            try await machine.sandbox.compileLibrary("early_setenv.c")
 
-            let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper serve --event-loops 0")
+            let result = try await machine.run("LD_PRELOAD=./early_setenv.so wxkeeper serve --event-loops 0")
 
             #expect(result.terminationStatus == .exited(64))
         }

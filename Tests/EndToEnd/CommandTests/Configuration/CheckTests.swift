@@ -90,19 +90,7 @@ import WeChatSimulator
     func `a live check names the proxy that rejects it`(scheme: String, status: Int, text: String) async throws {
         try await Machine.with { machine in
             let port = try machine.sandbox.port()
-            let script = """
-                from http.server import *
-                class Proxy(BaseHTTPRequestHandler):
-                    def do_POST(self):
-                        self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                        self.send_error(\(status))
-                    do_CONNECT = do_POST
-                server = HTTPServer(("127.0.0.1", \(port)), Proxy)
-                print("bound")
-                server.serve_forever()
-                """
-            try machine.sandbox.write(script, to: "proxy.py")
-            try await machine.start("python3 -u proxy.py").waitFor("bound")
+            try await machine.start("rejecting_proxy.py \(port) \(status)").waitFor("bound")
             try machine.configure("wechat: { proxy: 'http://me:hunter22@127.0.0.1:\(port)' }")
 
             let errors = try await machine.run("WXKEEPER_WECHAT_BASE_URL=\(scheme)://127.0.0.1:1 \(liveCheck)").errors
@@ -115,24 +103,10 @@ import WeChatSimulator
     @Test func `the check command fails on a file system that rejects SQLite's locks`() async throws {
         try await Machine.with { machine in
             try machine.configure()
-            // Fails `fcntl` if its second argument, at offset 24, is 6 (`F_SETLK`).
-            try await machine.compilePreload(
-                """
-                struct sock_filter rules[] = {
-                    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
-                    BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_fcntl, 0, 3),
-                    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 24),
-                    BPF_JUMP(BPF_JMP | BPF_JEQ, 6, 0, 1),
-                    BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EACCES),
-                    BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW),
-                };
-                prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-                prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){6, rules});
-                """
-            )
+            try await machine.sandbox.compileLibrary("deny_locks.c")
             let files = try await machine.run("ls -A").output
 
-            let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper check --config a.yaml")
+            let result = try await machine.run("LD_PRELOAD=./deny_locks.so wxkeeper check --config a.yaml")
 
             #expect(result.terminationStatus == .exited(78))
             #expect(result.errors.contains(/node.state.*database is locked.*SMB/))
@@ -193,17 +167,7 @@ import WeChatSimulator
     func `a live check shows the error from a managed Redis`(reply: String, advice: String) async throws {
         try await Machine.with { machine in
             let port = try machine.sandbox.port()
-            let script = """
-                import contextlib, socket
-                server = socket.create_server(("127.0.0.1", \(port)))
-                print("bound")
-                while True:
-                    with server.accept()[0] as connection, contextlib.suppress(ConnectionError):
-                        while request := connection.recv(99999):
-                            connection.send(b"-\(reply)\\r\\n" if b"EVAL" in request else b"+OK\\r\\n")
-                """
-            try machine.sandbox.write(script, to: "proxy.py")
-            try await machine.start("python3 -u proxy.py").waitFor("bound")
+            try await machine.start(#"restricted_redis.py \#(port) "\#(reply)""#).waitFor("bound")
             try machine.configure("cluster: { redis: 'redis://127.0.0.1:\(port)', secret: { value: \(clientKey) } }")
 
             let errors = try await machine.run(liveCheck).errors

@@ -72,27 +72,7 @@ import WeChatSimulator
 
     @Test func `invalid input repeats the prompt`() async throws {
         try await Machine.with { machine in
-            let script = """
-                import os, pty
-                child, terminal = pty.fork()
-                if child == 0: os.execlp("wxkeeper", "wxkeeper", "init", "--id", "a", "--listen", "\(machine.address)")
-                # Only the last answer to each prompt is valid.
-                questions = [
-                    ("AppID", "wx.1", "wx1"),
-                    ("Kind", "game", "mini-program"),
-                    ("AppSecret", "short", "\(appSecret)"),
-                    ("App name", "x" * 65, "shop"),
-                    ("Redis URL", "http://a", "redis：//a", ""),
-                ]
-                for prompt, *answers in questions:
-                    for answer in answers:
-                        shown = b""
-                        while not shown.endswith(b": "): shown += os.read(terminal, 1)
-                        assert prompt.encode() in shown, shown
-                        os.write(terminal, answer.encode() + b"\\n")
-                assert os.wait()[1] == 0
-                """
-            try await machine.run("python3 -c '\(script)'").checked()
+            try await machine.run("answer_init.py \(machine.address) \(appSecret)").checked()
         }
     }
 

@@ -103,7 +103,7 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: isLongRun))
+    @Test(.enabled(if: isLongRun, "needs --long"))
     func `a reload that hangs on a file fails without blocking the next one`() async throws {
         try await Machine.with { machine in
             try machine.configure("clients: [{ id: ops, key: { file: key }, apps: all }]")

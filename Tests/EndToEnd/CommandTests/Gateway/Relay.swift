@@ -55,20 +55,8 @@ struct Relay {
     /// Pauses 19 MB uploads before their last byte, measures the node's temporary files, and then completes them.
     func stallUploads(_ count: Int, seconds: Int = 2) async throws -> StalledUploads {
         try wechat.stub("upload", "{}")
-        let script = """
-            import glob, http.client, os, time
-            uploads = [http.client.HTTPConnection("\(machine.address)") for _ in range(\(count))]
-            for upload in uploads:
-                upload.putrequest("POST", "/cgi-bin/media/upload?access_token=\(clientKey)")
-                upload.putheader("Content-Length", (19 << 20) + 1)
-                upload.endheaders(bytes(19 << 20))
-            time.sleep(\(seconds))
-            files = [file for file in glob.glob("/proc/\(node.processID)/fd/*") if os.path.isfile(file)]
-            print(sum(os.stat(file).st_size for file in files if os.stat(file).st_nlink == 0))
-            for upload in uploads: upload.send(b"x")
-            print(sum(upload.getresponse().read() == b"{}" for upload in uploads))
-            """
-        let numbers = try await ProcessResult(running: "python3", ["-c", script]).checked().split(separator: "\n")
+        let command = "stall_uploads.py \(machine.address) \(clientKey) \(node.processID) \(count) \(seconds)"
+        let numbers = try await machine.run(command).checked().split(separator: "\n")
         return try StalledUploads(spooledBytes: #require(Int(numbers[0])), successCount: #require(Int(numbers[1])))
     }
 

@@ -115,7 +115,8 @@ import WeChatSimulator
         }
     }
 
-    @Test(.enabled { await canUnshare() }) func `uploads leave room on a small disk`() async throws {
+    @Test(.enabled("needs user namespaces") { await canUnshare() })
+    func `uploads leave room on a small disk`() async throws {
         let mount = #"mkdir disk && mount -t tmpfs -o size=30m none disk && TMPDIR=disk exec "$@""#
         try await Relay.with(launcher: "unshare -Urm sh -c '\(mount)' sh") { relay in
             let uploads = try await relay.stallUploads(1)
@@ -145,7 +146,8 @@ import WeChatSimulator
         }
     }
 
-    @Test(.enabled(if: isLongRun)) func `by default, calls survive a forty-second stall and a shutdown`() async throws {
+    @Test(.enabled(if: isLongRun, "needs --long"))
+    func `by default, calls survive a forty-second stall and a shutdown`() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("upload", "{}")
             async let slowResponse = relay.upload("upload?responseDelay=40")

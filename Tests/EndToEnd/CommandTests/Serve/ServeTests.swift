@@ -46,15 +46,7 @@ import WeChatSimulator
         try await Machine.with { machine in
             // This fake Redis never responds, and binds the node's port as soon as the node connects.
             let redisPort = try machine.sandbox.port()
-            let script = """
-                import socket, time
-                redis = socket.create_server(("127.0.0.1", \(redisPort)))
-                print("bound")
-                connection = redis.accept()
-                blocker = socket.create_server(("127.0.0.1", \(machine.port)))
-                time.sleep(600)
-                """
-            try await machine.start("python3 -uc '\(script)'").waitFor("bound")
+            try await machine.start("take_port_during_startup.py \(redisPort) \(machine.port)").waitFor("bound")
             let cluster = "cluster: { redis: 'redis://127.0.0.1:\(redisPort)', secret: { value: \(clientKey) } }"
             try machine.configure(drain: "5m", cluster)
 
@@ -80,22 +72,9 @@ import WeChatSimulator
 
     @Test func `a sandbox that blocks clone3 causes a one-line error`() async throws {
         try await Machine.with { machine in
-            // glibc falls back to clone if clone3 is unavailable, so the filter blocks both.
-            try await machine.compilePreload(
-                """
-                struct sock_filter rules[] = {
-                    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
-                    BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_clone3, 1, 0),
-                    BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_clone, 0, 1),
-                    BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EPERM),
-                    BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW),
-                };
-                prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-                prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){5, rules});
-                """
-            )
+            try await machine.sandbox.compileLibrary("deny_clone.c")
 
-            let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper version")
+            let result = try await machine.run("LD_PRELOAD=./deny_clone.so wxkeeper version")
 
             #expect(result.terminationStatus == .exited(1))
             #expect(result.errors.wholeMatch(of: /.*Docker.*20\.10\.10.*\n/) != nil)
@@ -201,12 +180,7 @@ import WeChatSimulator
     @Test func `a blocked log pipe does not block requests or shutdown`() async throws {
         try await Machine.with { machine in
             try machine.configure()
-            let script = """
-                mkfifo log && exec 1<>log 2>&1
-                dd if=/dev/zero of=log oflag=nonblock 2>/dev/null
-                exec wxkeeper serve --config a.yaml
-                """
-            let node = try await machine.serve("sh -c '\(script)'")
+            let node = try await machine.serve("with_blocked_log.sh wxkeeper serve --config a.yaml")
 
             node.send(.terminate)
 
@@ -219,14 +193,7 @@ import WeChatSimulator
     @Test func `the node sends ready, watchdog and stopping notifications`() async throws {
         try await Machine.with { machine in
             try machine.configure()
-            let script = """
-                import socket
-                systemd = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-                systemd.bind("notify")
-                print("bound")
-                while True: print(systemd.recv(999))
-                """
-            let systemd = try await machine.start("python3 -uc '\(script)'")
+            let systemd = try await machine.start("notify_socket.py")
             try await systemd.waitFor("bound")
 
             let variables = "NOTIFY_SOCKET=notify WATCHDOG_USEC=3000000"

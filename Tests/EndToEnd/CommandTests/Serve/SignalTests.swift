@@ -21,12 +21,15 @@ import Testing
         }
     }
 
-    @Test(.enabled { await canUnshare() }) func `SIGTERM before main terminates PID 1`() async throws {
+    @Test(.enabled("needs user namespaces") { await canUnshare() })
+    func `SIGTERM before main terminates PID 1`() async throws {
         try await Machine.with { machine in
             try machine.configure()
-            try await machine.compilePreload("if (getpid() != 1) _exit(2); kill(1, SIGTERM);")
+            try await machine.sandbox.compileLibrary("early_sigterm.c")
 
-            let node = try await machine.start("unshare -Urpf env LD_PRELOAD=./early.so wxkeeper serve --config a.yaml")
+            let node = try await machine.start(
+                "unshare -Urpf env LD_PRELOAD=./early_sigterm.so wxkeeper serve --config a.yaml"
+            )
 
             #expect(try await node.ended() == .exited(0))
         }
@@ -69,9 +72,9 @@ import Testing
     @Test func `SIGHUP before main triggers a reload`() async throws {
         try await Machine.with { machine in
             try machine.configure()
-            try await machine.compilePreload("kill(getpid(), SIGHUP);")
+            try await machine.sandbox.compileLibrary("early_sighup.c")
 
-            let node = try await machine.start("LD_PRELOAD=./early.so wxkeeper serve --config a.yaml")
+            let node = try await machine.start("LD_PRELOAD=./early_sighup.so wxkeeper serve --config a.yaml")
 
             try await node.waitFor("code=reloaded")
         }

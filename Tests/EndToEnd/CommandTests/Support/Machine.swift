@@ -28,8 +28,14 @@ struct Machine {
 
     var address: String { "127.0.0.1:\(port)" }
 
+    /// The environment of every command, whose `PATH` includes `Tests/Programs`.
     var environment: [String: String] {
-        ["HOME": sandbox.path, "WXKEEPER_WECHAT_BASE_URL": wechat.url, "WXKEEPER_URL": "http://\(address)"]
+        [
+            "HOME": sandbox.path,
+            "PATH": "\(Program.searchPath):\(TestProgram.folder)",
+            "WXKEEPER_WECHAT_BASE_URL": wechat.url,
+            "WXKEEPER_URL": "http://\(address)",
+        ]
     }
 
     /// Runs a shell command in the home directory.
@@ -81,22 +87,5 @@ struct Machine {
     func makeBlockingPipe(_ name: String) async throws {
         let writer = try await start("sh -c 'mkfifo \(name) && exec 3<>\(name) && echo holding && exec sleep 600'")
         try await writer.waitFor("holding")
-    }
-
-    /// Compiles C statements into `early.so`, which runs them before `main` when it is preloaded.
-    func compilePreload(_ statements: String) async throws {
-        let source = """
-            #include <errno.h>
-            #include <linux/filter.h>
-            #include <linux/seccomp.h>
-            #include <signal.h>
-            #include <sys/prctl.h>
-            #include <sys/syscall.h>
-            #include <unistd.h>
-
-            __attribute__((constructor)) void early(void) { \(statements) }
-            """
-        try sandbox.write(source, to: "early.c")
-        try await run("clang -shared -fPIC -o early.so early.c").checked()
     }
 }

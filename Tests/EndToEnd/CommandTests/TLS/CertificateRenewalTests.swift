@@ -9,22 +9,9 @@ import WeChatSimulator
     // MARK: Renewal
 
     @Test func `swapping the data symlink renews the certificate without dropping connections`() async throws {
-        let client = """
-            import http.client, os, ssl, sys, time
-            connection = http.client.HTTPSConnection(sys.argv[1], context=ssl.create_default_context(cafile="old.pem"))
-            def ask(label):
-                connection.request("GET", "/livez")
-                response = connection.getresponse()
-                response.read()
-                print(label, response.status, flush=True)
-            ask("before")
-            while not os.path.exists("renewed"): time.sleep(0.1)
-            ask("after")
-            """
         try await TLSNode.with { node in
             let machine = node.machine
-            try machine.sandbox.write(client, to: "client.py")
-            let caller = try await machine.start("python3 client.py \(machine.address)")
+            let caller = try await machine.start("keep_alive_client.py \(machine.address)")
             try await caller.waitFor("before 200")
 
             try await node.makeCertificate("new")

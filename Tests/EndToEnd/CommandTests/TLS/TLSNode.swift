@@ -5,19 +5,6 @@ import WeChatSimulator
 ///
 /// The node initially serves a certificate named `old` from the `tls` directory.
 struct TLSNode {
-    /// Prints the body of each POST request.
-    private static let webhookScript = """
-        import http.server, sys
-        class Handler(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                print(self.rfile.read(int(self.headers["Content-Length"])).decode(), flush=True)
-                self.send_response(200)
-                self.end_headers()
-        server = http.server.HTTPServer(("127.0.0.1", int(sys.argv[1])), Handler)
-        print("listening", flush=True)
-        server.serve_forever()
-        """
-
     let machine: Machine
     let process: ChildProcess
     let webhook: ChildProcess
@@ -25,7 +12,7 @@ struct TLSNode {
     static func with(daysLeft: Int = 30, _ body: (TLSNode) async throws -> Void) async throws {
         try await Machine.with { machine in
             let webhookPort = try machine.sandbox.port()
-            let webhook = try await machine.sandbox.start("python3", ["-c", webhookScript, "\(webhookPort)"])
+            let webhook = try await machine.start("webhook.py \(webhookPort)")
             try await webhook.waitFor("listening")
 
             _ = try await Certificate.make(in: machine.sandbox, as: "old", days: daysLeft)

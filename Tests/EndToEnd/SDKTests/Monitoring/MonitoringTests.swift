@@ -15,8 +15,15 @@ import WeChatSimulator
         var plan = ClusterPlan()
         plan.apps = [LabApp(shop, settings: "name: Shop"), LabApp(blog, .classic, settings: "name: Blog")]
         plan.apps[1].simulated.callsPerDay = ["/cgi-bin/message/send": 1]
+        plan.startsNodes = false
 
         try await Cluster.with(plan) { cluster in
+            let clock = try await cluster.sandbox.clockAtNoon()
+            for node in cluster.nodes {
+                try await node.start(environment: clock)
+            }
+            try await cluster.recover()
+
             let prometheus = try await Prometheus(scraping: cluster)
             try await prometheus.waitForSeries(of: "sum by (job) (wxkeeper_ready) == \(plan.nodes)")
             try await eventually("a healthy cluster has no alerts", every: .seconds(1)) {
@@ -76,10 +83,11 @@ import WeChatSimulator
 
     private func breakServers(of cluster: Cluster, watchedBy prometheus: Prometheus) async throws {
         let node = cluster.nodes[0]
+        let clock = try await cluster.sandbox.clockAtNoon()
         try await eventually("three crashes are counted", within: .seconds(180)) {
             await node.kill()
             try await node.release()
-            try await node.start()
+            try await node.start(environment: clock)
             try await eventually("the node is back") { await node.http.token(of: blog) != nil }
             return try await !prometheus.series(of: "wxkeeper_member_crashes >= 3").isEmpty
         }

@@ -132,13 +132,7 @@ extension StoreTests {
 
         /// Returns the memory usage of all keys, as reported by Redis.
         private func bytes(in server: RedisServer) async throws -> Int64 {
-            let script = """
-                local sum = 0
-                for _, key in ipairs(redis.call('KEYS', '*')) do
-                  sum = sum + redis.call('MEMORY', 'USAGE', key, 'SAMPLES', 0)
-                end
-                return sum
-                """
+            let script = try TestProgram.source("memory_usage.lua")
             return try #require(await server.send("EVAL", script, "0").integer)
         }
     }
