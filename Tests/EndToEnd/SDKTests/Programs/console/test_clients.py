@@ -1,0 +1,148 @@
+"""Managing clients and their keys."""
+
+import re
+import subprocess
+
+from playwright.sync_api import expect
+
+from cluster import ADMIN_KEY
+from operators import both_operators
+
+
+@both_operators
+def test_adds_edits_rotates_and_revokes_a_client(operator, cluster):
+    page = operator.page
+    name = "crm"
+    operator.open("clients")
+    operator.press("Add client", "添加客户端")
+    operator.fill("#field-id", name)
+    operator.toggle("wxshop")
+    operator.activate(page.locator("dialog summary"))
+    operator.fill("#field-from", "nowhere")
+    operator.fill("[name='limits.reads']", "fast")
+    operator.submit()
+    expect(page.locator("[aria-invalid]")).to_have_count(2)
+    operator.check_no_overflow()
+    operator.fill("#field-from", "127.0.0.1")
+    operator.fill("[name='limits.reads']", "50/s")
+    operator.submit()
+    first_key = take_new_key(operator)
+
+    page.goto(f"{operator.url}#/clients/{name}")
+    operator.press("Edit", "编辑")
+    operator.enter({"role": "custom"})
+    operator.toggle("listen")
+    operator.confirm()
+    operator.expect_text("#settings", re.compile("listen.*login.*127.0.0.1.*50/s"))
+
+    operator.press("Rotate key", "更换密钥")
+    operator.enter({"period": "custom", "grace": "36h"})
+    operator.submit()
+    second_key = take_new_key(operator)
+    assert [cluster.read_status(first_key), cluster.read_status(second_key)] == [200, 200]
+
+    page.goto(f"{operator.url}#/clients/{name}")
+    operator.press("Revoke", "吊销")
+    operator.confirm()
+    assert [cluster.read_status(first_key), cluster.read_status(second_key)] == [401, 401]
+
+
+def test_chooses_each_role(operator, cluster):
+    path = "/admin/clients/roles"
+    operator.open("clients")
+    operator.press("Add client", "添加客户端")
+    operator.enter({"id": "roles", "role": "gateway", "apps": "wxshop", "calls": "/cgi-bin/message/"})
+    operator.enter({"limits.calls": "5/s", "limits.reports": "7/s"})
+    operator.expect_text("#access-note", "gets a pass")
+    operator.submit()
+    operator.page.wait_for_selector("#new-key")
+    operator.close_dialog()
+    before = cluster.settings_at(path)
+    assert before["can"] == ["login", "call"], before
+
+    operator.press("Edit", "编辑")
+    expect(operator.page.locator("[value=gateway]")).to_be_checked()
+    operator.confirm()
+    assert cluster.settings_at(path) == before
+
+    del before["calls"]
+    for role, note, changes in [
+        ("token", "gets the real token", {"can": ["read", "refresh", "login"]}),
+        ("monitor", "neither", {"can": ["observe"]}),
+        ("admin", "all apps", {"can": ["admin"], "apps": "all"}),
+    ]:
+        operator.press("Edit", "编辑")
+        operator.enter({"role": role})
+        if role == "admin":
+            operator.enter({"admin-key": ADMIN_KEY})
+        operator.expect_text("#access-note", note)
+        operator.confirm()
+        assert cluster.settings_at(path) == {**before, **changes}
+
+
+@both_operators
+def test_enters_the_key_again_to_get_an_admin_key(operator, cluster):
+    def confirm_with_key():
+        for wrong_key in ["", "not-the-admin-key"]:
+            operator.enter({"admin-key": wrong_key})
+            operator.submit()
+            operator.expect_text("[data-name=admin-key] .field-errors", operator.localized("valid", "有效"))
+        operator.enter({"admin-key": ADMIN_KEY})
+        operator.submit()
+        assert cluster.read_status(operator.page.text_content("#new-key")) == 200
+        operator.close_dialog()
+
+    operator.open("clients")
+    operator.press("Add client", "添加客户端")
+    operator.enter({"id": "deputy", "role": "admin"})
+    confirm_with_key()
+    operator.press("Rotate key", "更换密钥")
+    confirm_with_key()
+    operator.press("Edit", "编辑")
+    operator.enter({"role": "monitor", "admin-key": ADMIN_KEY})
+    operator.confirm()
+
+
+def test_must_confirm_revoking_the_last_admin(operator):
+    operator.page.goto(f"{operator.url}#/clients/admin")
+    operator.expect_text("#settings", "configuration file")
+    expect(operator.page.get_by_role("button", name="Rotate key")).to_have_count(0)
+    operator.press("Revoke", "吊销")
+    operator.submit()
+    operator.expect_text("dialog .form-error button", "Continue anyway")
+    operator.close_dialog()
+
+
+def test_sees_which_nodes_have_not_confirmed_a_revocation(operator):
+    def fake_revocation(route):
+        if route.request.method == "DELETE":
+            route.fulfill(json={"pending": ["slow"], "other_keys": ["odd"]})
+        else:
+            route.continue_()
+
+    page = operator.page
+    page.goto(f"{operator.url}#/clients/caller")
+    operator.press("Revoke", "吊销")
+    page.route("**/admin/clients/caller", fake_revocation)
+    operator.submit()
+    operator.expect_text("dialog", re.compile("odd.*slow"))
+    operator.close_dialog()
+
+
+def take_new_key(operator):
+    """Copies the key, runs the first example, and closes the dialog."""
+    page = operator.page
+    key = page.text_content("#new-key")
+    operator.activate(page.locator("#new-key + button"))
+    operator.expect_text("#new-key + button", operator.localized("Copied", "已复制"))
+    operator.check_no_overflow()
+    example = page.text_content("#snippet").replace("console.test", "127.0.0.1")
+    assert b"access_token" in subprocess.run(example, shell=True, capture_output=True).stdout
+
+    operator.close_dialog()
+    expect(page.locator("dialog")).to_be_empty()
+    operator.open("calls")
+    operator.activate(page.locator("[name=client]"), "End")
+    page.keyboard.press("Control+V")
+    expect(page.locator("[name=client]")).to_have_value(key)
+    return key
