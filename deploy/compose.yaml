@@ -1,73 +1,61 @@
-# Three nodes, Redis and HAProxy on one machine, for one app. It calls the real WeChat. Create deploy/.env (mode 600):
+# Three nodes, Redis and HAProxy on one machine. It calls the real WeChat. Follow docs/guides/compose.md.
 #
-#   WXKEEPER_APPID=wx0123456789abcdef
-#   WXKEEPER_APPSECRET=…
-#   WXKEEPER_CLUSTER_SECRET=…    # openssl rand -hex 32
-#   WXKEEPER_CLIENT_KEY=…        # openssl rand -hex 32; for your programs
-#   WXKEEPER_ADMIN_KEY=…         # openssl rand -hex 32; for you, at http://127.0.0.1:2130/
-#
-#   docker build --file deploy/docker/Dockerfile --tag wxkeeper:1.0.0-rc.1 .
-#   docker compose --file deploy/compose.yaml up --detach --wait
-#   curl -H 'Authorization: Bearer CLIENT_KEY' http://127.0.0.1:2130/token
-#
-# Add more apps and clients in the console, or mount a configuration file: docs/reference/configuration.md. Each node
-# keeps a copy of what you add, and its undelivered callbacks, in a volume, so `down --volumes` deletes them
-# permanently.
+# The settings are in compose/wxkeeper.yaml, and the secrets in .env. The volumes hold the apps and clients that you
+# add, and undelivered callbacks, so `down --volumes` deletes them permanently.
 name: wxkeeper
 
-x-node: &node
+x-program: &program
   image: wxkeeper:1.0.0-rc.1
   # This image is not published to any registry.
   pull_policy: never
-  depends_on: { redis: { condition: service_healthy } }
-  restart: unless-stopped
-  # Longer than node.drain and a call to WeChat together.
-  stop_grace_period: 90s
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+
+x-node: &node
+  <<: *program
+  command: [serve, --config, /etc/wxkeeper/wxkeeper.yaml]
+  env_file: .env
+  depends_on: { redis: { condition: service_healthy } }
+  # The image checks only liveness. With readiness, `up --wait` returns when it is safe to restart the next node.
+  healthcheck: { test: [CMD, wxkeeper, health], interval: 5s, timeout: 4s, start_period: 30s }
+  restart: unless-stopped
+  # Longer than node.drain and a call to WeChat together.
+  stop_grace_period: 90s
   ulimits: { nofile: 65536 }
 
-x-settings: &settings
-  WXKEEPER_REDIS: redis://redis:6379
-  WXKEEPER_CLUSTER_SECRET: ${WXKEEPER_CLUSTER_SECRET:?set it in deploy/.env}
-  WXKEEPER_APPID: ${WXKEEPER_APPID:?set it in deploy/.env}
-  WXKEEPER_APPSECRET: ${WXKEEPER_APPSECRET:?set it in deploy/.env}
-  WXKEEPER_CLIENT_KEY: ${WXKEEPER_CLIENT_KEY:?set it in deploy/.env}
-  WXKEEPER_ADMIN_KEY: ${WXKEEPER_ADMIN_KEY:?set it in deploy/.env}
-  WXKEEPER_LISTEN: 0.0.0.0:2130
-  WXKEEPER_PUBLIC: 0.0.0.0:2180
-  WXKEEPER_PLAINTEXT: "true"
+# A folder, because a mounted file keeps its old contents when an editor replaces it. `z` is for SELinux.
+x-settings: &settings ./compose:/etc/wxkeeper:ro,z
 
 # A new volume at /var/lib/wxkeeper, the image's node.state, belongs to the image's user as that folder does.
 # The gateway buffers large uploads in /var/tmp.
 services:
   a:
     <<: *node
-    environment: { <<: *settings, WXKEEPER_NODE_ID: a, WXKEEPER_ADVERTISE: "http://10.213.0.11:2130" }
-    volumes: ["state-a:/var/lib/wxkeeper", /var/tmp]
-    networks: { default: { ipv4_address: 10.213.0.11 } }
+    environment: { WXKEEPER_NODE_ID: a, WXKEEPER_ADVERTISE: "http://10.213.0.11:2130" }
+    volumes: [*settings, "state-a:/var/lib/wxkeeper", /var/tmp]
+    networks: { default: { ipv4_address: 10.213.0.11 }, storage: {} }
   b:
     <<: *node
-    environment: { <<: *settings, WXKEEPER_NODE_ID: b, WXKEEPER_ADVERTISE: "http://10.213.0.12:2130" }
-    volumes: ["state-b:/var/lib/wxkeeper", /var/tmp]
-    networks: { default: { ipv4_address: 10.213.0.12 } }
+    environment: { WXKEEPER_NODE_ID: b, WXKEEPER_ADVERTISE: "http://10.213.0.12:2130" }
+    volumes: [*settings, "state-b:/var/lib/wxkeeper", /var/tmp]
+    networks: { default: { ipv4_address: 10.213.0.12 }, storage: {} }
   c:
     <<: *node
-    environment: { <<: *settings, WXKEEPER_NODE_ID: c, WXKEEPER_ADVERTISE: "http://10.213.0.13:2130" }
-    volumes: ["state-c:/var/lib/wxkeeper", /var/tmp]
-    networks: { default: { ipv4_address: 10.213.0.13 } }
+    environment: { WXKEEPER_NODE_ID: c, WXKEEPER_ADVERTISE: "http://10.213.0.13:2130" }
+    volumes: [*settings, "state-c:/var/lib/wxkeeper", /var/tmp]
+    networks: { default: { ipv4_address: 10.213.0.13 }, storage: {} }
 
   redis:
     image: redis:7.2-bookworm
-    command: [redis-server, --appendonly, "yes", --maxmemory-policy, noeviction]
+    command: [redis-server, --appendonly, "yes", --maxmemory-policy, noeviction, --protected-mode, "no"]
     restart: unless-stopped
     healthcheck: { test: [CMD, redis-cli, ping], interval: 1s, timeout: 2s, retries: 30 }
     volumes: ["redis:/data"]
+    networks: { storage: { aliases: [wxkeeper-redis] } }
 
   balancer:
     image: haproxy:2.8-bookworm
-    depends_on: [a, b, c]
     restart: unless-stopped
     # The standard configuration, rewritten for this network's addresses and with the public port enabled.
     command:
@@ -77,13 +65,32 @@ services:
         sed 's/ 10.0.0.1/ 10.213.0.1/; s/PUBLIC_PORT 0/PUBLIC_PORT 2180/' /haproxy.cfg >/tmp/haproxy.cfg
         sed -i 's/bind 127.0.0.1:/bind :/; s/bind :80/bind :2180/' /tmp/haproxy.cfg
         exec haproxy -W -db -f /tmp/haproxy.cfg
-    volumes: ["./haproxy/haproxy.cfg:/haproxy.cfg:ro"]
+    volumes: ["./haproxy/haproxy.cfg:/haproxy.cfg:ro,z"]
+    networks: { default: { ipv4_address: 10.213.0.10, aliases: [wxkeeper] } }
     ports:
       - "127.0.0.1:2130:2130"
       # The public port serves only callbacks. To let WeChat reach it, change this to "80:2180".
       - "127.0.0.1:2180:2180"
 
+  # Runs one command as the admin, such as `docker compose run --rm cli status`. The profile keeps it out of `up`.
+  cli:
+    <<: *program
+    profiles: [cli]
+    environment:
+      WXKEEPER_URL: http://wxkeeper:2130
+      WXKEEPER_KEY: ${WXKEEPER_ADMIN_KEY:?set it in .env}
+      WXKEEPER_LANG: ${WXKEEPER_LANG:-en}
+    volumes: [".:/work:ro,z"]
+    working_dir: /work
+
 volumes: { state-a: {}, state-b: {}, state-c: {}, redis: {} }
 
-# Fixed addresses, because HAProxy resolves names only once.
-networks: { default: { ipam: { config: [{ subnet: 10.213.0.0/24 }] } } }
+networks:
+  # Your programs join this one. Our addresses are fixed, because HAProxy resolves names only once and the nodes trust
+  # it by address. `ip_range` keeps other containers from taking them.
+  default:
+    name: wxkeeper
+    ipam: { config: [{ subnet: 10.213.0.0/24, gateway: 10.213.0.1, ip_range: 10.213.0.128/25 }] }
+  # Hides Redis from your programs: it has no password, and they may have a `redis` of their own.
+  storage:
+    internal: true

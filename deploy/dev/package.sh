@@ -32,7 +32,7 @@ check_contents() {
 copy_documents() {
     mkdir -p "$1"
     cp -r --parents README.md LICENSE docs Sources/KeeperServer/openapi.yaml "$1"
-    cp -r --parents deploy/{compose.yaml,grafana,haproxy,kubernetes,nginx,prometheus,systemd} "$1"
+    cp -r --parents deploy/{compose,compose.yaml,grafana,haproxy,kubernetes,nginx,prometheus,systemd} "$1"
     cp "$work"/{THIRD-PARTY-LICENSES,sbom.cdx.json} "$1"
 
     # The source code is not packaged, so a link to it becomes its text followed by the path.

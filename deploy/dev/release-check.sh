@@ -18,6 +18,7 @@
 #   storm-sentinel   6
 #   storm-cluster    6          The same on Redis Cluster.
 #   package          4          Builds the packages and tests them under systemd. Uses sudo unless you are root.
+#   containers       1          Gives the container files to Compose and a Kubernetes control plane. Needs micromamba.
 #   tsan            15 *        The sanitizers. They have their own builds, and the last two share one.
 #   asan            15 *
 #   leaks            1 *
@@ -30,7 +31,7 @@ cd "$(dirname "$0")/../.." || exit
 
 all_steps=(
     build modules cluster callbacks sdks costs worlds drills drills-nginx drills-tcp storm storm-sentinel storm-cluster
-    package tsan asan leaks fuzz
+    package containers tsan asan leaks fuzz
 )
 logs=.build/release-check
 lab=.build/debug/wxkeeper-lab
@@ -53,6 +54,7 @@ run_step() {
     storm-sentinel) run_storm --sentinel ;;
     storm-cluster) run_storm --redis-cluster ;;
     package) deploy/dev/package.sh "$WXKEEPER_PROGRAM" && deploy/dev/package-test.sh ;;
+    containers) deploy/dev/container-test.sh ;;
     tsan) deploy/dev/sanitizers.sh thread ;;
     asan) deploy/dev/sanitizers.sh address ;;
     leaks) deploy/dev/sanitizers.sh leaks ;;
@@ -84,7 +86,7 @@ run_storm() {
 }
 
 needs_build() {
-    [[ ! $1 =~ ^(build|tsan|asan|leaks|fuzz)$ ]]
+    [[ ! $1 =~ ^(build|containers|tsan|asan|leaks|fuzz)$ ]]
 }
 
 # Runs a step, unless it would test the programs of another commit.

@@ -1,4 +1,4 @@
-# Ingress: this namespace and those labelled `wxkeeper: callers`. Egress: other nodes, DNS, Redis and HTTPS.
+# Allows traffic to and from this namespace and those labelled `wxkeeper: callers`, and out to DNS, Redis and HTTPS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -17,14 +17,14 @@ spec:
     - ports:
         - { port: public }
   egress:
+    # The other nodes, and the programs that subscribe to callbacks.
     - to:
-        - podSelector: { matchLabels: { app.kubernetes.io/name: wxkeeper } }
-      ports:
-        - { port: http }
+        - podSelector: {}
+        - namespaceSelector: { matchLabels: { wxkeeper: callers } }
     - ports:
         - { port: 53, protocol: UDP }
         - { port: 53 }
-        # Redis, Sentinel, WeChat and the webhook. Add the ports of wechat.proxy and your subscribers.
+        # Redis, Sentinel, WeChat and the webhook. Add the ports of wechat.proxy and of subscribers elsewhere.
         - { port: 6379 }
         - { port: 26379 }
         - { port: 443 }

@@ -8,7 +8,7 @@ spec:
   ports:
     - { name: http, port: 2130, targetPort: http }
 ---
-# For operators and Prometheus: one name per node, ready or not, such as wxkeeper-0.wxkeeper-nodes.
+# For the nodes themselves and Prometheus: one name per node, ready or not, such as wxkeeper-0.wxkeeper-nodes.
 apiVersion: v1
 kind: Service
 metadata:

@@ -7,6 +7,8 @@ spec:
   replicas: 3
   # Pods start together, but are still updated one at a time.
   podManagementPolicy: Parallel
+  # Cluster DNS may return a replaced pod's old address for 30 seconds, so wait that long before replacing the next.
+  minReadySeconds: 30
   selector:
     matchLabels: { app.kubernetes.io/name: wxkeeper }
   template:
@@ -25,11 +27,16 @@ spec:
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
+      # Separate machines and zones are only preferred, so that all three pods also start on a smaller cluster.
+      # Machines use anti-affinity, because the scheduler skips all soft spread constraints if zones have no label.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector: { matchLabels: { app.kubernetes.io/name: wxkeeper } }
       topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          labelSelector: { matchLabels: { app.kubernetes.io/name: wxkeeper } }
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
@@ -41,11 +48,10 @@ spec:
           env:
             - name: WXKEEPER_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: POD_IP
-              valueFrom: { fieldRef: { fieldPath: status.podIP } }
-            # With IPv6: http://[$(POD_IP)]:2130, and in wxkeeper.yaml listen: "[::]:2130"
+            # The name outlives the pod's address, so the other nodes find a replaced pod even while Redis is down.
             - name: WXKEEPER_ADVERTISE
-              value: http://$(POD_IP):2130
+              value: http://$(WXKEEPER_NODE_ID).wxkeeper-nodes:2130
+            - { name: WXKEEPER_LANG, value: en }
           ports:
             - { name: http, containerPort: 2130 }
             - { name: public, containerPort: 2180 }
@@ -90,4 +96,6 @@ spec:
     - metadata: { name: state }
       spec:
         accessModes: [ReadWriteOnce]
-        resources: { requests: { storage: 1Gi } }
+        # Without a default storage class, add storageClassName. Neither it nor the size can be changed here later.
+        # A node needs only 1Gi, but cloud disks often start at 10Gi or 20Gi.
+        resources: { requests: { storage: 20Gi } }
