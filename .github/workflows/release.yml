@@ -1,7 +1,5 @@
 # For a tag such as v1.0.0-rc.1: builds the packages and the image for amd64 and arm64, pushes the image to this
 # repository's container registry, and drafts a release with checksums and SBOMs. A maintainer publishes the draft.
-#
-# This workflow has not been run yet, so watch its first run.
 name: Release
 
 on:
@@ -21,6 +19,7 @@ jobs:
 
   # This job runs the dependencies' code, so it has no right to write.
   build:
+    needs: test
     strategy:
       matrix:
         include:
@@ -35,6 +34,10 @@ jobs:
         with:
           persist-credentials: false
 
+      - uses: actions/download-artifact@v8
+        with:
+          name: lock-file
+
       # The second command takes the first one's build from the cache. The output goes outside the checkout, so that
       # both see the same files.
       - name: Build the packages and the image
@@ -46,7 +49,13 @@ jobs:
           "${build[@]}" --target artifacts --output "type=local,dest=$RUNNER_TEMP/artifacts" .
           "${build[@]}" --tag "wxkeeper:$VERSION" .
 
-      - name: Check that the image runs and has the tag's version
+      - name: Check that the build used the tested dependencies
+        run: diff <(jq .pins Package.resolved) <(jq .pins "$RUNNER_TEMP/artifacts/Package.resolved")
+
+      - name: Check that the image serves a token
+        run: deploy/dev/containers/check_image.py "wxkeeper:$VERSION"
+
+      - name: Check that the image has the tag's version
         run: |
           program_version=$(docker run --rm "wxkeeper:$VERSION" --version)
           if [[ $program_version != "$VERSION" ]]; then
@@ -67,7 +76,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [test, build]
+    needs: build
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

@@ -1,7 +1,5 @@
 # Does what `deploy/test.sh --all` does, with one job to build and one for each group of tests. It runs on every push to
 # a branch and on every pull request, and release.yml calls it for tags.
-#
-# This workflow has not been run yet, so watch its first run.
 name: Test
 
 on:
@@ -55,6 +53,13 @@ jobs:
           path: programs.tar
           retention-days: 1
 
+      # The lock file is not committed. release.yml builds with this one, so that it ships what was tested.
+      - uses: actions/upload-artifact@v7
+        with:
+          name: lock-file
+          path: Package.resolved
+          if-no-files-found: error
+
   test:
     needs: build
     strategy:
@@ -78,5 +83,5 @@ jobs:
           name: test-programs
 
       - run: tar -xf programs.tar
-      - run: deploy/dev/install.sh python3 nginx
+      - run: deploy/dev/install.sh python3 nginx nutcracker
       - run: deploy/dev/run-tests.sh ${{ matrix.group }}

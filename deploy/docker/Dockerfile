@@ -1,12 +1,8 @@
 # The program, its libraries and the CA certificates, with no shell and no root user.
 #
 #   docker build --file deploy/docker/Dockerfile --tag wxkeeper:1.0.0-rc.1 .
-#   docker run --read-only --volume /var/tmp --volume wxkeeper:/var/lib/wxkeeper --publish 127.0.0.1:2130:2130 \
-#     --env WXKEEPER_LISTEN=0.0.0.0:2130 --env WXKEEPER_APPID --env WXKEEPER_APPSECRET --env WXKEEPER_CLIENT_KEY \
-#     wxkeeper:1.0.0-rc.1
 #
-# To use a configuration file, mount it and append `serve --config FILE`. With TLS or another port, set WXKEEPER_URL
-# for the health check. Needs Docker 20.10.10 or later.
+# To run it, see docs/reference/install.md#the-image. Needs Docker 20.10.10 or later.
 
 FROM swift:6.3-bookworm AS build
 WORKDIR /source
@@ -19,6 +15,7 @@ RUN deploy/dev/package.sh \
 # The other release artifacts: `docker build --target artifacts --output FOLDER`.
 FROM scratch AS artifacts
 COPY --from=build /source/.build/packages /packages
+COPY --from=build /source/Package.resolved /
 
 FROM scratch
 COPY --from=build /tree /
