@@ -150,7 +150,7 @@ import WeChatSimulator
     func `by default, calls survive a forty-second stall and a shutdown`() async throws {
         try await Relay.with { relay in
             try relay.wechat.stub("upload", "{}")
-            async let slowResponse = relay.upload("upload?responseDelay=40")
+            async let slowResponse = relay.call("upload?responseDelay=40", "--data small")
             async let slowRead = relay.upload("upload?readDelay=40")
             try await eventually("both calls arrive") { relay.wechat.calls(of: "upload") == 2 }
             relay.node.send(.terminate)
