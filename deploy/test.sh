@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds and runs the tests, including real failovers through HAProxy and a minute of random faults. It needs the demo's
-# packages and python3, and installs them if they are missing. Servers start on free ports and are gone afterwards.
+# packages, python3 and twemproxy, and installs what is missing. Servers start on free ports and are gone afterwards.
 #
 #   deploy/test.sh [--all] [--long] [--release] [GROUP...]
 #
@@ -21,7 +21,7 @@ for argument in "$@"; do
     case $argument in
     --all)
         export WXKEEPER_STRICT=1
-        packages+=(nginx nutcracker)
+        packages+=(nginx)
         default_groups=all
         ;;
     --long) export WXKEEPER_LONG=1 ;;
@@ -34,6 +34,10 @@ for argument in "$@"; do
     esac
 done
 
+# One test needs twemproxy. Few other distributions have it, so there that test is skipped.
+if command -v apt-get >/dev/null; then
+    packages+=(nutcracker)
+fi
 deploy/dev/install.sh "${packages[@]}"
 
 echo "==> Building. The first time, this takes 5 to 15 minutes on two cores."

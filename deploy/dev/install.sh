@@ -46,7 +46,8 @@ if [[ $(uname -s) != Linux ]]; then
     # shellcheck disable=SC2016 # The user's shell expands it.
     fail 'wxkeeper runs only on Linux. On macOS or Windows, run this command in a Linux virtual machine or container:' \
         '  docker run --rm -it --init --name wxkeeper -v "$PWD:/src" -w /src swift:6.3-bookworm' \
-        'For a second terminal: docker exec -it wxkeeper bash'
+        'For a second terminal: docker exec -it wxkeeper bash' \
+        "Your browser cannot reach the demo's console in a container, so use wxkeeper status there."
 fi
 if ! has_program swift; then
     fail 'swift not found: install a Swift 6.2 or later toolchain, see https://www.swift.org/install/linux/'

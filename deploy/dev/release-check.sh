@@ -26,6 +26,7 @@
 #
 # To run steps side by side, run `build` first, and then start each with --skip-build. The logs and the summary are in
 # .build/release-check. The summary has every step's latest result and its commit, and names any test that was skipped.
+# The tests' full output is in .build/test-logs.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 

@@ -131,9 +131,8 @@ print_summary() {
         fi
     done
 
-    # Slow tests are skipped without a reason. Name the others, which this machine could not run.
     for group in "${groups[@]}"; do
-        tests_that skipped "$group" | grep --text 'skipped: '
+        tests_that skipped "$group"
     done
 
     for group in "${failed_groups[@]}"; do
