@@ -67,6 +67,7 @@ jobs:
         run: |
           mkdir dist
           cp "$RUNNER_TEMP"/artifacts/packages/*.{deb,tar.gz,cdx.json} dist/
+          cp Package.resolved "dist/wxkeeper-$VERSION-$ARCHITECTURE.Package.resolved"
           docker save "wxkeeper:$VERSION" | gzip >"dist/wxkeeper-$VERSION-image-$ARCHITECTURE.tar.gz"
 
       - uses: actions/upload-artifact@v7
