@@ -27,7 +27,7 @@ install_tools() {
 }
 
 lint_scripts() {
-    shellcheck .ci/run deploy/*.sh deploy/dev/*.sh deploy/dev/package/debian/*
+    shellcheck .ci/run Tests/Programs/*.sh deploy/*.sh deploy/dev/*.sh deploy/dev/package/debian/*
     if command -v actionlint >/dev/null; then
         actionlint .github/workflows/*.yml
     fi

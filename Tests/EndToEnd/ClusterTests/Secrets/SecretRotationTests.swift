@@ -167,13 +167,13 @@ private final class RotationLoad: Sendable {
 }
 
 extension Cluster {
-    /// Adds up the usage of the client `caller` on `firstDay` and today, which differ after midnight in Beijing.
+    /// Adds up the calls of the load on `firstDay` and today, which differ after midnight in Beijing.
     fileprivate func countCalls(since firstDay: String) async throws -> Int {
         let today = try await front.get("/usage")["day"] ?? firstDay
         var total = 0
         for day in Set([firstDay, today]) {
             let usage = try await front.get("/usage?day=\(day)").text
-            let match = usage.firstMatch(of: /\{"calls":(\d+),"client":"caller"/)
+            let match = usage.firstMatch(of: /"calls":(\d+),"client":"caller"[^}]*get_api_domain_ip/)
             total += match.flatMap { Int($0.1) } ?? 0
         }
         return total
