@@ -858,7 +858,7 @@ paths:
       summary: Make an app from the file or the environment a run-time app
       description: |
         Its original entry is ignored permanently. Returns 409 if the app has file-only settings, differs between nodes
-        or is already a run-time app, or if a member is absent.
+        or is already a run-time app, if a subscriber is outside `node.subscriber-networks`, or if a member is absent.
       tags: [administration]
       responses:
         "200":
@@ -1114,7 +1114,11 @@ components:
               destination: { type: string, description: "A URL without its query, or `client:ID`." }
               set_by: { type: string }
               set_at: { type: string, format: date-time }
-              blocked: { type: boolean, description: Whether the URL is outside `node.subscriber-networks`. }
+              blocked:
+                type: boolean
+                description: |
+                  Whether the URL names an address outside `node.subscriber-networks`. A host name is checked at each
+                  connection instead, and shows up as a failed delivery.
         pending: { $ref: "#/components/schemas/Pending" }
     Removal:
       type: object

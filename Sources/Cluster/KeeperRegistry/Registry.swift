@@ -90,7 +90,7 @@ package struct Registry: Sendable {
             switch entry.content {
             case .app(var app) where !file.contains(.app(app.id)):
                 app.mirrors.removeAll { fileMirrors.contains($0.name) }
-                app.callback?.blockSubscribers(outside: configuration.node.subscriberNetworks)
+                app.callback?.restrictSubscribers(to: configuration.node.subscriberNetworks)
                 configuration.apps.append(app)
             case .client(let client) where !file.contains(.client(client.id)):
                 configuration.clients.append(client)

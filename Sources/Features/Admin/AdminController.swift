@@ -15,6 +15,7 @@ package struct AdminController: Sendable {
     private static let defaultGrace = Duration.seconds(86_400)
     /// Large enough for a client that lists 3,000 apps.
     private static let maxBodyBytes = 64 << 10
+    private static let lookupTimeout = Duration.seconds(3)
 
     let node: any NodeAPI
     let traffic: Traffic
@@ -127,7 +128,26 @@ package struct AdminController: Sendable {
 
     /// `POST /admin/apps/APPID/import`.
     func importApp(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        try await change(.importApp(AppID(context.name)), request, context)
+        try await checkSubscriberHosts(ofApp: context.name, in: node.registryState.directory)
+        return try await change(.importApp(AppID(context.name)), request, context)
+    }
+
+    /// Rejects an import that would cut off a working subscriber, by subjecting it to `subscriber-networks`.
+    ///
+    /// This only prevents an accident. The limit itself is enforced at each connection.
+    private func checkSubscriberHosts(ofApp id: String, in directory: Directory) async throws(APIError) {
+        let networks = directory.configuration.node.subscriberNetworks
+        let subscribers = directory.app(id: id)?.subscribers ?? []
+        let deadline = ContinuousClock.now + Self.lookupTimeout
+
+        for subscriber in subscribers where subscriber.allowedNetworks == nil {
+            guard let host = subscriber.url?.address.host, IPAddress(host) == nil else { continue }
+            let found = try? await HostNames.shared.addresses(of: host, within: deadline - .now)
+            let addresses = (found ?? []).compactMap { IPAddress($0) }
+            if let first = addresses.first, !addresses.contains(where: networks.allows) {
+                throw APIError(.conflict, .importWouldBlock(subscriber.id.name, host: host, address: first.description))
+            }
+        }
     }
 
     // MARK: Changes

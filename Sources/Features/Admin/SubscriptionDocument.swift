@@ -8,7 +8,7 @@ package struct SubscriptionDocument: Codable, Sendable {
     /// The author and date are nil if the subscriber comes from the configuration file.
     package let setBy: String?
     package let setAt: String?
-    /// Whether the URL is outside this node's `subscriber-networks`.
+    /// Whether the URL names an address outside this node's `subscriber-networks`.
     package let blocked: Bool
 
     init(_ subscriber: Subscriber) {

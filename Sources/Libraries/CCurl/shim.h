@@ -2,6 +2,7 @@
 // Makes the handles distinct types instead of void pointers.
 #define CURL_STRICTER
 #include <curl/curl.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <pthread.h>
@@ -30,6 +31,22 @@ static inline CURLcode ccurl_set_prerequest_callback(CURL *handle, curl_prereq_c
 
 static inline CURLcode ccurl_set_socket_callback(CURL *handle, curl_sockopt_callback callback) {
     return curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, callback);
+}
+
+static inline CURLcode ccurl_set_open_callback(CURL *handle, curl_opensocket_callback callback) {
+    return curl_easy_setopt(handle, CURLOPT_OPENSOCKETFUNCTION, callback);
+}
+
+/// Opens a socket as libcurl would, or returns `CURL_SOCKET_BAD`.
+static inline curl_socket_t ccurl_open_socket(const struct curl_sockaddr *peer) {
+    return socket(peer->family, peer->socktype | SOCK_CLOEXEC, peer->protocol);
+}
+
+/// Writes the peer's IP address as text, or an empty string.
+///
+/// An IPv6 address extends past the end of the struct, so Swift must not copy it.
+static inline void ccurl_format_address(const struct curl_sockaddr *peer, char *text, socklen_t capacity) {
+    if (getnameinfo(&peer->addr, peer->addrlen, text, capacity, NULL, 0, NI_NUMERICHOST) != 0) text[0] = 0;
 }
 
 /// The status of the latest response, or 0 before its first line.

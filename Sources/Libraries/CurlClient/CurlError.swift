@@ -5,6 +5,8 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
     package enum Cause: Equatable, Sendable {
         /// The server or proxy host name could not be resolved.
         case name
+        /// `CurlRequest.allowsAddress` rejected all of the host's addresses, starting with this one.
+        case blocked(address: String)
         /// The host refused the TCP connection, which usually means that nothing is listening on the port.
         case refused
         /// No TCP connection could be made for another reason, such as a missing route or a timeout.
@@ -53,6 +55,10 @@ extension CurlError {
 
     /// "Proxy Authentication Required".
     package static let proxyLoginStatus = 407
+
+    static func blocked(_ address: String) -> CurlError {
+        CurlError(.blocked(address: address), "connections to \(address) are not allowed")
+    }
 
     static func proxyRejected(status: Int) -> CurlError {
         let subject = status == proxyLoginStatus ? "login" : "connection"

@@ -43,6 +43,10 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var endsAtEarlyJSON = false
     /// Whether the request may use a connection that earlier or later requests use too.
     package var sharesConnection = true
+    /// Decides which addresses the request may go to, on a new or a reused connection.
+    ///
+    /// The host's other addresses are skipped. With a `proxy`, this sees only the proxy's address.
+    package var allowsAddress: (@Sendable (IPAddress) -> Bool)?
 
     package init(
         _ url: HTTPURL,

@@ -51,6 +51,9 @@ final class Transfer: @unchecked Sendable {
 
     // The request.
     private var isConnectionNew = false
+    /// The first address that libcurl was not allowed to connect to.
+    private var blockedAddress: String?
+    private var hasAllowedAddress = false
     /// Whether we have let libcurl begin to send.
     ///
     /// From then on, the server may have acted on the request.
@@ -235,6 +238,8 @@ final class Transfer: @unchecked Sendable {
             end(with: error)
         } else if !wasSent, handle.tunnelStatus >= 300 {
             end(with: .proxyRejected(status: handle.tunnelStatus))
+        } else if let blockedAddress, !hasAllowedAddress {
+            end(with: .blocked(blockedAddress))
         } else if code != CURLE_OK {
             end(with: CurlError(cause(of: code), describe(code)))
         } else if .now >= deadline {
@@ -338,12 +343,15 @@ extension Transfer {
     ///
     /// This is the last point at which we know that nothing was sent. libcurl calls this method before every attempt,
     /// which lets us stop duplicate or late sends.
-    private func maySend(from port: CInt) -> Bool {
+    private func maySend(from port: CInt, to address: String) -> Bool {
         if wasSent {
             // When a keep-alive connection dies without a response, libcurl silently retries on a new one.
             error = CurlError.closedWithoutResponse
         } else if .now >= deadline {
             error = CurlError.timedOutBeforeSending
+        } else if !allows(address) {
+            // Another request opened this connection under other rules. A new one may reach an allowed address.
+            error = isConnectionNew ? CurlError.blocked(address) : CurlError.staleConnection
         } else if !isConnectionNew, thread.hasPeerClosed(localPort: port) {
             // libcurl 7.88 mistakes a connection with an unread TLS close alert for a live one.
             error = CurlError.staleConnection
@@ -352,6 +360,27 @@ extension Transfer {
             noteProgress()
         }
         return error == nil
+    }
+
+    private func allows(_ address: String) -> Bool {
+        guard let allowsAddress = request.allowsAddress else { return true }
+        return IPAddress(address).map(allowsAddress) ?? false
+    }
+
+    /// Opens a socket, or returns `CURL_SOCKET_BAD` to make libcurl try the host's next address.
+    private func openSocket(to peer: UnsafeMutablePointer<curl_sockaddr>?) -> CInt {
+        let capacity: UInt32 = 128
+        var text = [UInt8](repeating: 0, count: Int(capacity))
+        // SAFETY: `peer` is valid until the callback returns, and `text` has room for `capacity` bytes.
+        unsafe ccurl_format_address(peer, &text, capacity)
+        let address = String(utf8: text.prefix { $0 != 0 })
+
+        guard allows(address) else {
+            blockedAddress = blockedAddress ?? address
+            return CURL_SOCKET_BAD
+        }
+        hasAllowedAddress = true
+        return unsafe ccurl_open_socket(peer)
     }
 
     /// Sets up a new socket, or returns false if libcurl must not connect it.
@@ -437,12 +466,16 @@ extension Transfer {
     /// keeps the transfer alive until it has ended, and there are no callbacks after that. A buffer holds `size *
     /// count` bytes and is valid until its callback returns.
     private func setCallbacks() throws(CurlError) {
+        let onOpen: curl_opensocket_callback = { context, _, peer in
+            unsafe Transfer.from(context).openSocket(to: peer)
+        }
         let onSocket: curl_sockopt_callback = { context, socket, _ in
             let mayConnect = unsafe Transfer.from(context).prepare(socket: socket)
             return mayConnect ? CURL_SOCKOPT_OK : CURL_SOCKOPT_ERROR
         }
-        let onConnected: curl_prereq_callback = { context, _, _, _, localPort in
-            let maySend = unsafe Transfer.from(context).maySend(from: localPort)
+        let onConnected: curl_prereq_callback = { context, peer, _, _, localPort in
+            let address = unsafe String(cString: peer!)
+            let maySend = unsafe Transfer.from(context).maySend(from: localPort, to: address)
             return maySend ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT
         }
         let onRead: curl_read_callback = { start, size, count, context in
@@ -456,6 +489,9 @@ extension Transfer {
         }
 
         let easy = unsafe handle.pointer
+        if request.allowsAddress != nil {
+            try handle.check(unsafe ccurl_set_open_callback(easy, onOpen))
+        }
         try handle.check(unsafe ccurl_set_socket_callback(easy, onSocket))
         try handle.check(unsafe ccurl_set_prerequest_callback(easy, onConnected))
         try handle.check(unsafe ccurl_set_data_callback(easy, CURLOPT_READFUNCTION, onRead))
@@ -464,7 +500,8 @@ extension Transfer {
 
         let context = unsafe Unmanaged.passUnretained(self).toOpaque()
         let contextOptions = [
-            CURLOPT_SOCKOPTDATA, CURLOPT_PREREQDATA, CURLOPT_READDATA, CURLOPT_HEADERDATA, CURLOPT_WRITEDATA,
+            CURLOPT_OPENSOCKETDATA, CURLOPT_SOCKOPTDATA, CURLOPT_PREREQDATA, CURLOPT_READDATA, CURLOPT_HEADERDATA,
+            CURLOPT_WRITEDATA,
         ]
         for option in contextOptions {
             try handle.check(unsafe ccurl_set_pointer(easy, option, context))

@@ -22,7 +22,7 @@ extension CurlError {
         switch cause {
         case .name, .refused, .connection, .proxy, .tls, .deadline, .response: .failed
         case .tooLarge: .reached
-        case .cancelled, .busy, .request: .untried
+        case .cancelled, .busy, .request, .blocked: .untried
         }
     }
 }

@@ -42,6 +42,24 @@ extension Message {
         )
     }
 
+    static func importWouldBlock(_ subscriber: String, host: String, address: String) -> Message {
+        Message(
+            code: "import-would-block",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    subscriber \(subscriber) would get no events after the import: \(host) resolves to \(address), \
+                    which is outside node.subscriber-networks
+                    """,
+                zh: "导入后订阅方 \(subscriber) 将收不到事件：\(host) 解析到 \(address)，不在 node.subscriber-networks 范围内"
+            ),
+            advice: Localized(
+                en: "add the address to that setting, reload every node and try again",
+                zh: "请先把该地址加入这个配置项，重新加载所有节点后再导入"
+            )
+        )
+    }
+
     package static func definedInFile(_ item: Inventory.Item) -> Message {
         let advice =
             switch item {

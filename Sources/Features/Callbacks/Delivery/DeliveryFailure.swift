@@ -18,15 +18,22 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case lateWithoutReply
     /// The subscriber was removed, or became a pull subscriber, after its event had been claimed.
     case noURL
-    /// The subscriber's URL is outside `node.subscriber-networks`.
+    /// The subscriber's URL names an address outside `node.subscriber-networks`.
     case blocked
+    /// The subscriber's host name has no address in `node.subscriber-networks`.
+    case hostBlocked(host: String, address: String)
     /// The node had too many deliveries in progress.
     case busy
     /// The event could not be decrypted with the cluster's secret.
     case unreadable
 
     /// Whether the cause may lie between this node and the subscriber, so that another node could succeed.
-    var isConnectionFailure: Bool { [.hostUnknown, .noConnection, .tls, .broken].contains(self) }
+    var isConnectionFailure: Bool {
+        switch self {
+        case .hostUnknown, .hostBlocked, .noConnection, .tls, .broken: true
+        default: false
+        }
+    }
 
     /// Whether the event was delivered but its reply was dropped.
     package var isReplyFailure: Bool { [.unusableReply, .lateReply, .lateWithoutReply].contains(self) }

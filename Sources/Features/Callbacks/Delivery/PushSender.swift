@@ -41,7 +41,10 @@ final class PushSender: Sendable {
         guard let url = subscriber.url else { throw .noURL }
         guard !subscriber.isBlocked else { throw .blocked }
         let keys = CallbackKeys(for: subscriber, of: app)
-        let request = OutgoingPush(message, keys: keys, stamp: .fresh()).request(to: url, eventID: eventID)
+        var request = OutgoingPush(message, keys: keys, stamp: .fresh()).request(to: url, eventID: eventID)
+        if let networks = subscriber.allowedNetworks {
+            request.allowsAddress = { networks.allows($0) }
+        }
 
         do {
             let response = try await post(request)
@@ -79,7 +82,7 @@ final class PushSender: Sendable {
         do {
             response = try await curl.open(request, before: .now + Self.timeout).read(atLeast: Self.maxReplyBytes + 1)
         } catch {
-            throw DeliveryFailure(error)
+            throw DeliveryFailure(error, host: request.url.address.host)
         }
         guard (200..<300).contains(response.status) else { throw .status(response.status) }
         return response
@@ -87,10 +90,11 @@ final class PushSender: Sendable {
 }
 
 extension DeliveryFailure {
-    fileprivate init(_ error: CurlError) {
+    fileprivate init(_ error: CurlError, host: String) {
         self =
             switch error.cause {
             case .name: .hostUnknown
+            case .blocked(let address): .hostBlocked(host: host, address: address)
             case .refused, .connection, .proxy: .noConnection
             case .tls: .tls
             case .deadline: error.wasSent ? .timedOut : .noConnection

@@ -35,6 +35,11 @@ extension DeliveryFailure {
             Localized(en: "the subscriber no longer has a url", zh: "该订阅方已不再配置 url")
         case .blocked:
             Localized(en: "the url is outside node.subscriber-networks", zh: "url 不在 node.subscriber-networks 范围内")
+        case .hostBlocked(let host, let address):
+            Localized(
+                en: "\(host) resolves to \(address), which is outside node.subscriber-networks",
+                zh: "\(host) 解析到 \(address)，不在 node.subscriber-networks 范围内"
+            )
         case .busy:
             Localized(en: "too many deliveries are in progress", zh: "正在进行的投递过多")
         case .unreadable:
@@ -77,6 +82,14 @@ extension DeliveryFailure {
                     `wxkeeper app unsubscribe`
                     """,
                 zh: "请把该地址加入 node.subscriber-networks 后重新加载，或用 `wxkeeper app unsubscribe` 删除该订阅方"
+            )
+        case .hostBlocked:
+            Localized(
+                en: """
+                    if that address is right, add it to node.subscriber-networks and reload; otherwise correct the \
+                    DNS record or the subscriber's url
+                    """,
+                zh: "如果地址无误，请把它加入 node.subscriber-networks 后重新加载；否则请修正 DNS 记录或订阅方的 url"
             )
         case .status(400), .status(401), .status(403):
             Localized(

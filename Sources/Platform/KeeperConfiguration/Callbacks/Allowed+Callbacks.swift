@@ -15,12 +15,12 @@ extension Allowed {
 
     package static let addressInSubscriberNetworks = Allowed(
         en: """
-            a URL with an IP address in node.subscriber-networks or WXKEEPER_SUBSCRIBER_NETWORKS. Loopback and \
-            link-local addresses must be listed there explicitly. Host names can be used only in the configuration file
+            a URL whose host is in node.subscriber-networks or WXKEEPER_SUBSCRIBER_NETWORKS. Loopback and \
+            link-local addresses must be listed there explicitly
             """,
         zh: """
-            主机为 IP 地址的 URL，且在 node.subscriber-networks（或 WXKEEPER_SUBSCRIBER_NETWORKS）范围内。\
-            本机和链路本地地址必须单独列出，域名只能写在配置文件里
+            主机地址在 node.subscriber-networks（或 WXKEEPER_SUBSCRIBER_NETWORKS）范围内的 URL。\
+            本机和链路本地地址必须单独列出
             """
     )
 

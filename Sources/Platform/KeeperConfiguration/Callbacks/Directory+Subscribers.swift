@@ -16,6 +16,6 @@ extension Directory {
     /// A blocked subscriber may keep its URL, so that it does not prevent other changes to its app.
     func allowsSubscriber(_ id: Subscriber.ID, at url: HTTPURL) -> Bool {
         if let current = subscriber(id), current.isBlocked, current.url == url { return true }
-        return configuration.node.subscriberNetworks.allows(url)
+        return !configuration.node.subscriberNetworks.rulesOut(url)
     }
 }

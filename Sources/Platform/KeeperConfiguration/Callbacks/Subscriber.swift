@@ -79,10 +79,8 @@ package struct Subscriber: Equatable, Sendable {
     var mode: CallbackSettings.Mode?
     /// Nil for a subscriber from the file.
     package var origin: Origin?
-    /// Whether the URL was set through the API and is outside this node's `subscriber-networks`.
-    ///
-    /// The node keeps the subscriber's events, but does not send them.
-    package var isBlocked = false
+    /// This node's `subscriber-networks`, or nil for a subscriber from the file, which may be anywhere.
+    package var allowedNetworks: SubscriberNetworks?
 
     package init(id: ID, destination: Destination, token: Secret, aesKey: Secret?) {
         self.id = id
@@ -95,6 +93,14 @@ package struct Subscriber: Equatable, Sendable {
     package var url: HTTPURL? {
         guard case .url(let url) = destination else { return nil }
         return url
+    }
+
+    /// Whether the URL names an address outside `allowedNetworks`.
+    ///
+    /// The node keeps the subscriber's events, but does not send them.
+    package var isBlocked: Bool {
+        guard let url, let allowedNetworks else { return false }
+        return allowedNetworks.rulesOut(url)
     }
 
     /// Nil for a subscriber with a URL.

@@ -1,4 +1,4 @@
-import Basics
+package import Basics
 
 /// `node.subscriber-networks`: where a node may post events for a subscriber that was set through the API.
 ///
@@ -33,13 +33,17 @@ package struct SubscriberNetworks: Equatable, Sendable {
         }
     }
 
-    /// Whether the URL's host is an allowed IP address.
+    /// Whether the URL names an address that is not allowed.
     ///
-    /// Names other than `localhost` are never allowed, because they could later resolve to any address.
-    func allows(_ url: HTTPURL) -> Bool {
+    /// This is false for host names other than `localhost`. Their addresses are checked at each connection.
+    func rulesOut(_ url: HTTPURL) -> Bool {
         let host = url.address.host == "localhost" ? "127.0.0.1" : url.address.host
         guard let address = IPAddress(host) else { return false }
+        return !allows(address)
+    }
 
+    /// Whether a node may connect to this address.
+    package func allows(_ address: IPAddress) -> Bool {
         let matches = networks.filter { $0.contains(address) }
         guard let range = Self.sensitiveRanges.first(where: { $0.contains(address) }) else { return !matches.isEmpty }
         return matches.contains { range.contains($0) }
@@ -47,11 +51,10 @@ package struct SubscriberNetworks: Equatable, Sendable {
 }
 
 extension CallbackSettings {
-    /// Sets `isBlocked` on the subscribers whose URLs are not allowed.
-    package mutating func blockSubscribers(outside networks: SubscriberNetworks) {
-        for (index, subscriber) in subscribers.enumerated() {
-            guard let url = subscriber.url else { continue }
-            subscribers[index].isBlocked = !networks.allows(url)
+    /// Sets `allowedNetworks` on every subscriber.
+    package mutating func restrictSubscribers(to networks: SubscriberNetworks) {
+        for index in subscribers.indices {
+            subscribers[index].allowedNetworks = networks
         }
     }
 }

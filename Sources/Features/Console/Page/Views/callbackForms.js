@@ -152,7 +152,7 @@ function showEditSubscriber(app, subscriber) {
 
 function subscriberFields({ id, url, client, replies, types, mode }) {
   const deliveries = [["url", t("Push to a URL", "推送到 URL")], ["client", t("Pull", "主动拉取")]];
-  const urlHint = t("Use an IP address. A query string is saved but never shown.", "请用 IP 地址。查询参数会保存，但不会显示。");
+  const urlHint = t("A query string is saved but never shown.", "查询参数会保存，但不会显示。");
   const clientHint = t("It needs the listen permission.", "需要有 listen 权限。");
   const replyChoices = [
     ["false", t("No", "不回复")],
@@ -165,7 +165,7 @@ function subscriberFields({ id, url, client, replies, types, mode }) {
   const keys = [["keep", t("Unchanged", "不修改")], ["app", sameAsApp], ["own", t("Enter keys", "单独设置")]];
   return [
     choiceField("radio", "delivery", t("Delivery", "接收方式"), deliveries, [client ? "client" : "url"]),
-    textField("url", "URL", urlHint, { value: url, placeholder: "http://10.0.0.21/wechat" }),
+    textField("url", "URL", urlHint, { value: url, placeholder: "http://shop:8080/wechat" }),
     textField("client", t("Client", "客户端"), clientHint, { value: client }),
     notice("warning", { id: "move-warning", role: "status" }, t(
       "Secrets do not carry over to a new destination. Enter any query string again, and choose the keys below.",
