@@ -25,8 +25,8 @@ package struct ConfigurationDocument {
         }
     }
 
-    /// Returns the paths of all secret and certificate files, as written in the configuration.
-    package func namedFiles(environment: [String: String]) -> Set<String> {
+    /// Returns the paths of all secret and certificate files, as written in the configuration, by key path.
+    package func namedFiles(environment: [String: String]) -> [String: String] {
         let reader = Reader(Array(text.utf8), file: "wxkeeper.yaml", directory: directory, environment: environment)
         // Reading continues after an error, such as a file that is not on this machine yet.
         _ = try? Configuration(reader)

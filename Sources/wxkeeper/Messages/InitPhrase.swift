@@ -99,6 +99,20 @@ package enum InitPhrase {
         zh: "--join：该节点是单节点，请先给它加上 cluster: 配置"
     )
 
+    package static func joinNeedsCertificate(_ files: [String], in directory: String) -> Localized {
+        let names = files.joined(separator: ", ")
+        return Localized(
+            en: """
+                --join does not copy another node's certificates or private keys. Put this node's own in \
+                \(verbatim: directory) (\(verbatim: names)) and try again. See docs/guides/tls.md
+                """,
+            zh: """
+                --join 不会复制其他节点的证书和私钥。请先把本节点的 \(verbatim: names) 放到 \(verbatim: directory) 再重试，\
+                详见 docs/zh/guides/tls.md
+                """
+        )
+    }
+
     package static func publicAddressChanged(to address: String) -> Localized {
         Localized(
             en:

@@ -22,11 +22,34 @@ package enum RemotePhrase {
 
     package static func unreachable(url: String, reason: String) -> Localized {
         Localized(
+            en: "cannot reach \(url): \(reason); start the node, or correct --url. If the node uses TLS, use https://",
+            zh: "无法连接 \(url)：\(reason)；请确认节点已启动、--url 正确。节点启用了 TLS 时要用 https://"
+        )
+    }
+
+    package static func tlsFailed(url: String, reason: String) -> Localized {
+        Localized(
             en: """
-                cannot reach \(url): \(reason); start the node, or correct --url. If the node uses TLS, use https://, \
-                and add --ca-file for a private CA
+                the TLS handshake with \(url) failed: \(reason). For a private CA, use --ca-file or set \
+                WXKEEPER_CA_FILE. The certificate must list the URL's host, and a port without TLS needs http://
                 """,
-            zh: "无法连接 \(url)：\(reason)；请确认节点已启动、--url 正确。节点启用了 TLS 时要用 https://，自建 CA 还要加 --ca-file"
+            zh: """
+                与 \(url) 的 TLS 握手失败：\(reason)。自建 CA 请使用 --ca-file 或设置 WXKEEPER_CA_FILE；\
+                证书必须包含 URL 里的主机；端口没有启用 TLS 时请用 http://
+                """
+        )
+    }
+
+    package static func noNodeBehindBalancer(status: Int) -> Localized {
+        Localized(
+            en: """
+                HTTP \(status): the load balancer got no response from a node. Check its log, and that the nodes are \
+                running. If they have node.tls, the load balancer must connect with TLS and trust their CA
+                """,
+            zh: """
+                HTTP \(status)：负载均衡没有收到节点的响应。请查看负载均衡的日志，并确认节点已启动。\
+                节点配置了 node.tls 时，负载均衡也要用 TLS 连接节点，并信任签发证书的 CA
+                """
         )
     }
 

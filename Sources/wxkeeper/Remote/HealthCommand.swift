@@ -25,6 +25,7 @@ struct HealthCommand: AsyncParsableCommand {
 
     func run() async throws {
         let response = try await node.get(live ? "/livez" : "/health", needsKey: false)
+        guard !response.isBalancerError else { throw node.error(in: response) }
         try Terminal.print(response.text.trimmed)
         guard response.status == 200 else { throw ExitCode.failure }
     }

@@ -40,7 +40,12 @@ struct RemoteOptions: ParsableArguments {
     )
     var keyFile: String?
 
-    @Option(help: ArgumentHelp(en: "The CA file used to verify the node.", zh: "签发节点证书的 CA 文件。"))
+    @Option(
+        help: ArgumentHelp(
+            en: "The CA file used to verify the node. You can also set WXKEEPER_CA_FILE.",
+            zh: "签发节点证书的 CA 文件，也可以设置 WXKEEPER_CA_FILE。"
+        )
+    )
     var caFile: String?
 
     @OptionGroup var output: OutputOption
@@ -70,7 +75,8 @@ struct RemoteOptions: ParsableArguments {
         }
 
         let target = needsKey ? try await targetWithKeys() : Target(url: try nodeURL(), keys: [])
-        var request = CurlRequest(target.url.appending(path: path, query: parameters), headers: headers, caFile: caFile)
+        var request = CurlRequest(target.url.appending(path: path, query: parameters), headers: headers)
+        request.caFile = trustedCAFile
         // Without a key, we have not checked who is listening, so a later request with a key must not follow this one.
         request.sharesConnection = needsKey
         return try await send(request, to: target, timeout: Self.getTimeout + wait)
@@ -113,7 +119,7 @@ struct RemoteOptions: ParsableArguments {
             method: method,
             headers: headers.merging(extraHeaders) { _, extra in extra },
             body: body,
-            caFile: caFile
+            caFile: trustedCAFile
         )
         return try await send(request, to: target, timeout: Self.changeTimeout).response
     }
@@ -141,6 +147,9 @@ struct RemoteOptions: ParsableArguments {
             let errmsg: String
         }
 
+        if response.isBalancerError {
+            return CommandError(.unreachable, RemotePhrase.noNodeBehindBalancer(status: response.status))
+        }
         let body = try? JSON.decode(ErrorBody.self, from: response.body)
         let reason = body?.errmsg ?? RemotePhrase.unexpectedResponse.translated
         return CommandError(.failed, translated: "HTTP \(response.status): \(reason)")
@@ -153,6 +162,8 @@ struct RemoteOptions: ParsableArguments {
             throw CommandError(.usage, translated: "--url: \(error)")
         }
     }
+
+    private var trustedCAFile: String? { caFile ?? ProcessEnvironment.value(of: "WXKEEPER_CA_FILE") }
 
     private var stateDirectory: String {
         ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? NodeSettings.defaultState(ProcessEnvironment.variables)
@@ -200,8 +211,18 @@ struct RemoteOptions: ParsableArguments {
         do {
             return try await CurlClient.shared.send(request, timeout: timeout)
         } catch {
+            if error.cause == .tls {
+                throw CommandError(.unreachable, RemotePhrase.tlsFailed(url: "\(node)", reason: "\(error)"))
+            }
             throw CommandError(.unreachable, RemotePhrase.unreachable(url: "\(node)", reason: "\(error)"))
         }
+    }
+}
+
+extension CurlResponse {
+    /// Whether a load balancer sent this because no node responded.
+    var isBalancerError: Bool {
+        (502...504).contains(status) && JSON.Object(body) == nil && header("X-Wxkeeper-Node") == nil
     }
 }
 

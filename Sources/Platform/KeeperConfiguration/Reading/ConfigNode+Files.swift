@@ -2,7 +2,7 @@ extension ConfigNode {
     /// Reads a file path without opening the file.
     func filePath() -> String? {
         read(.readableFile) { path in
-            reader.namedFiles.insert(path)
+            reader.namedFiles[keyPath] = path
             return reader.resolve(path)
         }
     }

@@ -3,8 +3,8 @@ import Basics
 extension Reader {
     /// Variables that the commands and the tests read directly.
     private static let otherVariables = [
-        "WXKEEPER_URL", "WXKEEPER_KEY", "WXKEEPER_LANG", "WXKEEPER_STRICT", "WXKEEPER_LONG", "WXKEEPER_SDKS",
-        "WXKEEPER_COSTS", "WXKEEPER_PROGRAM",
+        "WXKEEPER_URL", "WXKEEPER_KEY", "WXKEEPER_CA_FILE", "WXKEEPER_LANG", "WXKEEPER_STRICT", "WXKEEPER_LONG",
+        "WXKEEPER_SDKS", "WXKEEPER_COSTS", "WXKEEPER_PROGRAM",
     ]
 
     /// Returns the value of an environment variable, and marks its name as known.

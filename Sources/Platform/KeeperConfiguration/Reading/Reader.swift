@@ -45,8 +45,8 @@ final class Reader {
     var knownKeys: [String: [String]] = [:]
     /// The variables that were read, whether or not they are set.
     var knownVariables: Set<String> = []
-    /// The unresolved paths of all referenced files.
-    var namedFiles: Set<String> = []
+    /// The unresolved paths of all referenced files, by key path.
+    var namedFiles: [String: String] = [:]
     /// The key path at which each unique value was last seen.
     var uniqueValues: [UniqueValue: String] = [:]
 

@@ -5,8 +5,11 @@ import KeeperConfiguration
 /// Generates the files for a node that joins a cluster.
 ///
 /// This copies an existing node's configuration and the files it references, and changes the node's identity.
+/// Private keys and their certificates are not copied: the new node must already have its own.
 struct JoiningNodeSetup {
     private static let maxFileBytes = 1 << 24
+    private static let tlsIdentityKeys = ["node.tls", "node.public-tls", "cluster.redis-tls"]
+        .flatMap { ["\($0).certificate", "\($0).key"] }
 
     let source: NodeDirectory
     let target: NodeDirectory
@@ -20,15 +23,30 @@ struct JoiningNodeSetup {
         }
 
         var document = try ConfigurationDocument(file: source.configurationFile)
+        let namedFiles = document.namedFiles(environment: environment).compactMapValues(target.relativePath)
+        let ownFiles = Set(Self.tlsIdentityKeys.compactMap { namedFiles[$0] })
+        try requireInTarget(ownFiles)
         try replaceIdentity(in: &document)
 
         var files = [NodeDirectory.configurationName: document.text]
         // The operator must copy any files outside the directory. Missing ones are reported when the new configuration
         // is loaded.
-        for name in document.namedFiles(environment: environment).compactMap(target.relativePath) {
-            files[name] = try readIfPresent("\(source.path)/\(name)")
+        for name in Set(namedFiles.values).subtracting(ownFiles) {
+            let text = try readIfPresent("\(source.path)/\(name)")
+            // The CA's certificate is usually installed together with the node's.
+            let installedText = try readIfPresent("\(target.path)/\(name)")
+            if text != installedText {
+                files[name] = text
+            }
         }
         return files
+    }
+
+    private func requireInTarget(_ names: Set<String>) throws(CommandError) {
+        let missing = names.filter { !FileManager.default.fileExists(atPath: "\(target.path)/\($0)") }
+        guard missing.isEmpty else {
+            throw CommandError(.configuration, InitPhrase.joinNeedsCertificate(missing.sorted(), in: target.path))
+        }
     }
 
     private func readIfPresent(_ path: String) throws(CommandError) -> String? {
