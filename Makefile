@@ -1,7 +1,7 @@
 # Shortcuts for the scripts under deploy/. Each script begins with a description of itself and its options.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all coverage format fuzz bench package release-check
+.PHONY: help demo test test-all coverage format commands fuzz bench package release-check
 
 help: ## List these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-15s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -20,6 +20,11 @@ coverage: ## Report the coverage of each module, and the functions that no test 
 
 format: ## Format the Swift sources in place
 	swift format --in-place --recursive --parallel Package.swift Sources Tests deploy
+
+commands: ## Regenerate the command reference from the program's help
+	deploy/dev/build.sh --product wxkeeper
+	deploy/dev/command-reference.py .build/debug/wxkeeper en >docs/reference/commands.md
+	deploy/dev/command-reference.py .build/debug/wxkeeper zh >docs/zh/reference/commands.md
 
 fuzz: ## Fuzz each parser of outside input for a minute
 	deploy/dev/fuzz.sh
