@@ -15,15 +15,8 @@ import WeChatSimulator
         var plan = ClusterPlan()
         plan.apps = [LabApp(shop, settings: "name: Shop"), LabApp(blog, .classic, settings: "name: Blog")]
         plan.apps[1].simulated.callsPerDay = ["/cgi-bin/message/send": 1]
-        plan.startsNodes = false
 
         try await Cluster.with(plan) { cluster in
-            let clock = try await cluster.sandbox.clockAtNoon()
-            for node in cluster.nodes {
-                try await node.start(environment: clock)
-            }
-            try await cluster.recover()
-
             let prometheus = try await Prometheus(scraping: cluster)
             try await prometheus.waitForSeries(of: "sum by (job) (wxkeeper_ready) == \(plan.nodes)")
             try await eventually("a healthy cluster has no alerts", every: .seconds(1)) {
@@ -56,14 +49,7 @@ import WeChatSimulator
     }
 
     private func breakApps(of cluster: Cluster, watchedBy prometheus: Prometheus) async throws {
-        let caller = cluster.front.using(key: cluster.plan.callerKey)
-        for _ in 1...3 {
-            try await caller.send(
-                "POST",
-                "/cgi-bin/message/send?from_appid=\(blog)",
-                json: #"{"text":{"content":"a"}}"#
-            )
-        }
+        async let _: Void = exceedQuota(in: cluster)
         // A rate needs two scrapes, and this node will soon be killed.
         try await prometheus.waitForSeries(of: #"count_over_time(wxkeeper_requests_total{kind="call"}[1m]) > 1"#)
         try await cluster.replaceToken(of: blog)
@@ -81,13 +67,25 @@ import WeChatSimulator
         try await prometheus.waitForAlert("WxkeeperQuotaExceeded", saying: "limit: 1")
     }
 
+    /// Sends messages until the task is cancelled, so that the alarm returns if midnight in Beijing clears it.
+    private func exceedQuota(in cluster: Cluster) async throws {
+        let caller = cluster.front.using(key: cluster.plan.callerKey)
+        while true {
+            try await caller.send(
+                "POST",
+                "/cgi-bin/message/send?from_appid=\(blog)",
+                json: #"{"text":{"content":"a"}}"#
+            )
+            try await Task.sleep(for: .seconds(1))
+        }
+    }
+
     private func breakServers(of cluster: Cluster, watchedBy prometheus: Prometheus) async throws {
         let node = cluster.nodes[0]
-        let clock = try await cluster.sandbox.clockAtNoon()
         try await eventually("three crashes are counted", within: .seconds(180)) {
             await node.kill()
             try await node.release()
-            try await node.start(environment: clock)
+            try await node.start()
             try await eventually("the node is back") { await node.http.token(of: blog) != nil }
             return try await !prometheus.series(of: "wxkeeper_member_crashes >= 3").isEmpty
         }
