@@ -110,7 +110,7 @@ extension StoreTests {
             }
         }
 
-        @Test(.enabled(if: (try? Program.find("nutcracker")) != nil, "needs twemproxy, which --all installs"))
+        @Test(.enabled(if: (try? Program.find("nutcracker")) != nil, "needs twemproxy"))
         func `an inspection passes behind twemproxy`() async throws {
             try await Sandbox.with { sandbox in
                 let server = try await RedisServer(in: sandbox)
