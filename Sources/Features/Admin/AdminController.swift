@@ -138,11 +138,10 @@ package struct AdminController: Sendable {
     private func checkSubscriberHosts(ofApp id: String, in directory: Directory) async throws(APIError) {
         let networks = directory.configuration.node.subscriberNetworks
         let subscribers = directory.app(id: id)?.subscribers ?? []
-        let deadline = ContinuousClock.now + Self.lookupTimeout
 
         for subscriber in subscribers where subscriber.allowedNetworks == nil {
             guard let host = subscriber.url?.address.host, IPAddress(host) == nil else { continue }
-            let found = try? await HostNames.shared.addresses(of: host, within: deadline - .now)
+            let found = try? await HostNames.shared.addresses(of: host, within: Self.lookupTimeout)
             let addresses = (found ?? []).compactMap { IPAddress($0) }
             if let first = addresses.first, !addresses.contains(where: networks.allows) {
                 throw APIError(.conflict, .importWouldBlock(subscriber.id.name, host: host, address: first.description))

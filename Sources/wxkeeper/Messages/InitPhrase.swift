@@ -103,12 +103,13 @@ package enum InitPhrase {
         let names = files.joined(separator: ", ")
         return Localized(
             en: """
-                --join does not copy another node's certificates or private keys. Put this node's own in \
-                \(verbatim: directory) (\(verbatim: names)) and try again. See docs/guides/tls.md
+                --join does not copy another node's certificates or private keys. Put the ones for this node in \
+                \(verbatim: directory) (\(verbatim: names)), owned by the service's user, and try again. \
+                See docs/guides/tls.md
                 """,
             zh: """
-                --join 不会复制其他节点的证书和私钥。请先把本节点的 \(verbatim: names) 放到 \(verbatim: directory) 再重试，\
-                详见 docs/zh/guides/tls.md
+                --join 不会复制其他节点的证书和私钥。请先把本节点要用的 \(verbatim: names) 放到 \(verbatim: directory)，\
+                属主设为服务用户后重试，详见 docs/zh/guides/tls.md
                 """
         )
     }

@@ -24,26 +24,34 @@ struct JoiningNodeSetup {
 
         var document = try ConfigurationDocument(file: source.configurationFile)
         let namedFiles = document.namedFiles(environment: environment).compactMapValues(target.relativePath)
-        let ownFiles = Set(Self.tlsIdentityKeys.compactMap { namedFiles[$0] })
-        try requireInTarget(ownFiles)
-        try replaceIdentity(in: &document)
 
-        var files = [NodeDirectory.configurationName: document.text]
         // The operator must copy any files outside the directory. Missing ones are reported when the new configuration
         // is loaded.
+        var files: [String: String] = [:]
+        var ownFiles = Set(Self.tlsIdentityKeys.compactMap { namedFiles[$0] })
         for name in Set(namedFiles.values).subtracting(ownFiles) {
-            let text = try readIfPresent("\(source.path)/\(name)")
+            guard let text = try readIfPresent("\(source.path)/\(name)") else { continue }
             // The CA's certificate is usually installed together with the node's.
-            let installedText = try readIfPresent("\(target.path)/\(name)")
-            if text != installedText {
+            let isInstalledCA = text.contains("CERTIFICATE-----") && isInTarget(name)
+            if isInstalledCA || text.contains("PRIVATE KEY-----") {
+                ownFiles.insert(name)
+            } else {
                 files[name] = text
             }
         }
+        try requireInTarget(ownFiles)
+
+        try replaceIdentity(in: &document)
+        files[NodeDirectory.configurationName] = document.text
         return files
     }
 
+    private func isInTarget(_ name: String) -> Bool {
+        FileManager.default.fileExists(atPath: "\(target.path)/\(name)")
+    }
+
     private func requireInTarget(_ names: Set<String>) throws(CommandError) {
-        let missing = names.filter { !FileManager.default.fileExists(atPath: "\(target.path)/\($0)") }
+        let missing = names.filter { !isInTarget($0) }
         guard missing.isEmpty else {
             throw CommandError(.configuration, InitPhrase.joinNeedsCertificate(missing.sorted(), in: target.path))
         }

@@ -9,7 +9,16 @@ import Testing
         try await withFirstNode { machine in
             let result = try await machine.run(join)
 
-            #expect(result.errors.contains("Put this node's own in b (node-key.pem, node.pem)"))
+            #expect(result.errors.contains("Put the ones for this node in b (node-key.pem, node.pem)"))
+        }
+    }
+
+    @Test func `a private key inside a CA file is not copied either`() async throws {
+        try await withFirstNode { machine in
+            try await installCertificate(in: "b", on: machine)
+            try await machine.run("cat a/node-key.pem >>a/ca.pem").checked()
+
+            #expect(try await machine.run(join).errors.contains("Put the ones for this node in b (ca.pem)"))
         }
     }
 
