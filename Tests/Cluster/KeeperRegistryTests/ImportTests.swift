@@ -48,7 +48,7 @@ import Testing
     @Test(arguments: [
         "base-url: 'https://example.com'",
         "publish: [{ key: mine }]",
-        "callback: { token: { value: abc }, mode: plain, subscribers: [{ id: a, url: 'http://example.com' }] }",
+        "callback: { token: { value: abc }, mode: plain, subscribers: [{ id: a, url: 'http://203.0.113.5' }] }",
     ])
     func `an app with a file-only setting is not imported`(setting: String) throws {
         var fixture = try fixture(withShop: setting)
