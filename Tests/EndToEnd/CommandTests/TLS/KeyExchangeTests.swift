@@ -32,8 +32,11 @@ import Testing
         try await expect("ESTABLISHED", from: scheme, serverOptions: "-tls1_2")
     }
 
-    /// Some builds of libssl have no DHE at all.
-    @Test(.enabled { try await ProcessResult(running: "openssl", ["ciphers", "kDHE"]).output.contains("DHE") })
+    @Test(
+        .enabled("needs an OpenSSL with DHE") {
+            try await ProcessResult(running: "openssl", ["ciphers", "kDHE"]).output.contains("DHE")
+        }
+    )
     func `Redis connections reject DHE`() async throws {
         try await expect("FAILURE", from: "rediss", serverOptions: "-tls1_2 -cipher kDHE")
     }
