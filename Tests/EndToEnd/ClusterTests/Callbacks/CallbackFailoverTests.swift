@@ -8,7 +8,8 @@ import WeChatSimulator
 @Suite(.serialized) struct CallbackFailoverTests {
     private let count = isLongRun ? 10_000 : 80
     private let perSecond = isLongRun ? 50 : 8
-    private let deliveryTimeout = Duration.seconds(isLongRun ? 600 : 90)
+    /// Each response that a pull subscriber misses delays its events by a minute.
+    private let deliveryTimeout = Duration.seconds(isLongRun ? 600 : 200)
     private let subscriberDowntime = Duration.seconds(isLongRun ? 60 : 5)
 
     @Test func `a healthy cluster deduplicates pushes that WeChat retries`() async throws {
@@ -32,9 +33,12 @@ import WeChatSimulator
             try await push(
                 load,
                 injecting: {
-                    await (try cluster.leader()).kill()
+                    let leader = try await cluster.leader()
+                    await leader.kill()
                     try await Task.sleep(for: .seconds(2))
                     await cluster.redis.stop()
+                    // If the leader had not yet queued an event in Redis, its disk has the only copy.
+                    try await leader.start()
                 }
             )
         }
