@@ -59,15 +59,6 @@ import Testing
         }
     }
 
-    @Test(arguments: [#"[{"a":{"accessToken":"KEY"}}]"#, "<xml><AppSecret><![CDATA[KEY]]></AppSecret></xml>"])
-    func `a key is emptied at any depth of a body`(body: String) async throws {
-        try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
-            _ = try await node.post("/wxa/x", body.replacing("KEY", with: Self.key), key: Self.key)
-
-            try await eventually("the body arrives") { wechat.receivedText.contains(body.replacing("KEY", with: "")) }
-        }
-    }
-
     @Test func `a key with unusual percent-encoding is not forwarded`() async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
             let escapedKey = Self.key.replacing("-", with: "%2d")
@@ -81,6 +72,8 @@ import Testing
     @Test(arguments: [
         ("/wxa/x", "a=1&access_token=\(key)&b=2", "a=1&access_token=&b=2"),
         ("/wxa/x", #"{"a":1,"access_token":"\#(key)"}"#, #"{"a":1,"access_token":""}"#),
+        ("/wxa/x", #"[{"a":{"accessToken":"\#(key)"}}]"#, #"[{"a":{"accessToken":""}}]"#),
+        ("/wxa/x", "<a><AppSecret><![CDATA[\(key)]]></AppSecret></a>", "<a><AppSecret><![CDATA[]]></AppSecret></a>"),
         ("/cgi-bin/webhook/send", #"{"secret":"\#(key)"}"#, #"{"secret":""}"#),
         ("/wxa/x", #"{"secret":"of-the-user"}"#, #"{"secret":"of-the-user"}"#),
     ])
