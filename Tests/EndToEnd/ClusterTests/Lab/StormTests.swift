@@ -4,16 +4,17 @@ import Testing
 /// Runs in the `storm` group of run-tests.sh.
 @Suite struct StormTests {
     @Test func `every guarantee holds in a one-minute storm`() async throws {
-        let arguments = ["drill", "storm", "--seed", "1", "--duration", "1m", "--long-timeouts"]
-        let storm = try await ProcessResult(
-            running: "wxkeeper-lab",
-            arguments,
-            environment: program,
-            within: .seconds(600)
-        )
+        try await Sandbox.with { sandbox in
+            let storm = try await ProcessResult(
+                running: "wxkeeper-lab",
+                ["drill", "storm", "--seed", "1", "--duration", "1m", "--long-timeouts", "--logs", sandbox.path],
+                environment: program,
+                within: .seconds(600)
+            )
 
-        print(storm.output)
-        #expect(storm.terminationStatus == .exited(0), "\(storm.errors)")
+            #expect(storm.terminationStatus == .exited(0), "\(storm.output)\(storm.errors)")
+            print(try readFile(sandbox.path + "/storm-1.log"))
+        }
     }
 
     /// Forwards `WXKEEPER_PROGRAM`, because child processes do not inherit the environment.
