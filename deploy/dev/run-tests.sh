@@ -6,7 +6,7 @@
 #
 #   computing    The core, the simulated worlds and the repository's own rules.
 #   stores       The stores, against every kind of Redis.
-#   storm        One minute of every load under random faults.
+#   storm        One minute of every load under random faults, and then a drill with a degraded node.
 #   modules      Everything that is in no other group: tests with sockets, a Redis or a single node.
 #   cluster      Clusters of real processes: the acceptance suite, some of the drills, and more.
 #   callbacks    Clusters that deliver callbacks, and the demo.

@@ -14,10 +14,6 @@ import WeChatSimulator
         try await expectDrillToPass("cut-leader", hasTLS: true)
     }
 
-    @Test func `a node that cannot reach WeChat stops getting calls and logins`() async throws {
-        try await expectDrillToPass("wechat-refused")
-    }
-
     @Test func `restoring an old backup does not bring back an invalid token`() async throws {
         try await expectDrillToPass("redis-restore")
     }

@@ -1,8 +1,11 @@
 import TestSupport
 import Testing
 
-/// Runs in the `storm` group of run-tests.sh.
-@Suite struct StormTests {
+/// Tests that require recovery within 20 seconds, which run in the `storm` group of run-tests.sh.
+///
+/// They must not run beside other clusters. On a saturated core, the simulated WeChat responds so slowly that the
+/// healthy nodes become degraded too.
+@Suite(.serialized) struct StormTests {
     @Test func `every guarantee holds in a one-minute storm`() async throws {
         try await Sandbox.with { sandbox in
             let storm = try await ProcessResult(
@@ -15,6 +18,10 @@ import Testing
             #expect(storm.terminationStatus == .exited(0), "\(storm.output)\(storm.errors)")
             print(try readFile(sandbox.path + "/storm-1.log"))
         }
+    }
+
+    @Test func `a node that cannot reach WeChat stops getting calls and logins`() async throws {
+        try await expectDrillToPass("wechat-refused")
     }
 
     /// Forwards `WXKEEPER_PROGRAM`, because child processes do not inherit the environment.
