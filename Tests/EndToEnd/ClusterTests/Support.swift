@@ -38,7 +38,7 @@ func withCluster(
         } catch {
             Issue.record(error, "\(cluster.lastLogLines)", sourceLocation: sourceLocation)
         }
-        #expect(cluster.wechat.overlaps.isEmpty, sourceLocation: sourceLocation)
+        #expect(cluster.wechat.overlaps.isEmpty, "\(cluster.lastLogLines)", sourceLocation: sourceLocation)
 
         let leaks = try await cluster.linesWithSecrets(in: cluster.sandbox.output)
         #expect(leaks == "", sourceLocation: sourceLocation)

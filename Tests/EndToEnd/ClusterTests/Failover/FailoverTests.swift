@@ -5,7 +5,10 @@ import Testing
 import WeChatSimulator
 
 /// Tests failures of nodes, mostly by running drills.
-@Suite struct FailoverTests {
+///
+/// A drill keeps up its load however slow the machine is. Several at once can saturate a core, and the simulated WeChat
+/// then reads requests long after the nodes have given up on them, which it reports as overlaps and extra rotations.
+@Suite(.serialized) struct FailoverTests {
     @Test func `killing the leader during a call causes one extra rotation`() async throws {
         try await expectDrillToPass("kill-leader-in-call")
     }
