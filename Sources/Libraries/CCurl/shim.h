@@ -1,6 +1,4 @@
 #pragma once
-// Makes the handles distinct types instead of void pointers.
-#define CURL_STRICTER
 #include <curl/curl.h>
 #include <netdb.h>
 #include <netinet/in.h>

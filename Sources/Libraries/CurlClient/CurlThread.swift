@@ -30,7 +30,7 @@ import Synchronization
 
     // SAFETY: The multi handle lives as long as this object. Only this thread uses it, apart from `deinit`, which runs
     // after the thread has ended.
-    nonisolated(unsafe) private let multi: OpaquePointer
+    nonisolated(unsafe) private let multi: UnsafeMutableRawPointer
     private let state = Mutex(State())
     private let threadID = Atomic<pthread_t>(0)
     /// An eventfd that other threads use to end the sleep.

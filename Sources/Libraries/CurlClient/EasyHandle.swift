@@ -13,7 +13,7 @@ import Glibc
     /// The path to libcurl's default CA bundle.
     static let defaultCAFile = unsafe ccurl_default_ca_file().map { unsafe String(cString: $0) }
 
-    let pointer: OpaquePointer
+    let pointer: UnsafeMutableRawPointer
     private let errorBuffer = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
     private var lists: [UnsafeMutablePointer<curl_slist>] = unsafe []
 
