@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Lints the scripts, the systemd unit, the Dockerfile, the alert rules and the dashboard.
-# The GitHub workflows are linted too if `actionlint` is on the PATH. For Compose and Kubernetes, see container-test.sh.
+# The GitHub workflows are linted too if `actionlint` is on the PATH, and .dockerignore if `docker` is. For Compose and
+# Kubernetes, see container-test.sh.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -49,6 +50,22 @@ lint_systemd_unit() {
     quietly systemd-analyze security --offline=true --threshold=20 --no-pager "$unit"
 }
 
+# Without BuildKit, Docker's client applies .dockerignore before it connects. So the file is valid if the client gets
+# far enough to complain about the missing engine.
+lint_dockerignore() {
+    local output
+    if ! command -v docker >/dev/null; then
+        echo "skipped .dockerignore: needs Docker's client"
+        return
+    fi
+
+    output=$(DOCKER_BUILDKIT=0 docker --host unix:///no-engine build --file deploy/docker/Dockerfile . 2>&1 || true)
+    if [[ $output != *no-engine* ]]; then
+        printf 'Docker cannot collect the build context; check .dockerignore:\n%s\n' "$output" >&2
+        exit 1
+    fi
+}
+
 lint_monitoring() {
     quietly .build/prometheus/promtool check rules deploy/prometheus/alerts.yml
     quietly .build/prometheus/promtool test rules deploy/prometheus/alerts.test.yml
@@ -59,5 +76,6 @@ install_tools
 lint_scripts
 lint_systemd_unit
 "$tools/bin/hadolint" deploy/docker/Dockerfile
+lint_dockerignore
 lint_monitoring
 echo "the scripts and deployment files are valid"
