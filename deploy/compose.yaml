@@ -47,15 +47,16 @@ services:
     networks: { default: { ipv4_address: 10.213.0.13 }, storage: {} }
 
   redis:
-    image: redis:7.2-bookworm
-    command: [redis-server, --appendonly, "yes", --maxmemory-policy, noeviction, --protected-mode, "no"]
+    image: redis:7.2
+    # No persistence, because the nodes restore what they need. After a power cut, a damaged append-only file would keep
+    # Redis from starting, and a snapshot could hold a token that has since been replaced.
+    command: [redis-server, --save, "", --maxmemory-policy, noeviction, --protected-mode, "no"]
     restart: unless-stopped
     healthcheck: { test: [CMD, redis-cli, ping], interval: 1s, timeout: 2s, retries: 30 }
-    volumes: ["redis:/data"]
     networks: { storage: { aliases: [wxkeeper-redis] } }
 
   balancer:
-    image: haproxy:2.8-bookworm
+    image: haproxy:3.4
     restart: unless-stopped
     # The standard configuration, rewritten for this network's addresses and with the public port enabled.
     command:
@@ -83,7 +84,7 @@ services:
     volumes: [".:/work:ro,z"]
     working_dir: /work
 
-volumes: { state-a: {}, state-b: {}, state-c: {}, redis: {} }
+volumes: { state-a: {}, state-b: {}, state-c: {} }
 
 networks:
   # Your programs join this one. Our addresses are fixed, because HAProxy resolves names only once and the nodes trust

@@ -21,7 +21,7 @@ spec:
           labelSelector: { matchLabels: { statefulset.kubernetes.io/pod-name: wxkeeper-0 } }
   containers:
     - name: backup
-      image: busybox:1.37
+      image: busybox:1
       command: [sleep, "3600"]
       securityContext:
         allowPrivilegeEscalation: false
