@@ -84,4 +84,20 @@ jobs:
 
       - run: tar -xf programs.tar
       - run: deploy/dev/install.sh python3 nginx nutcracker
+      - if: matrix.group == 'lint'
+        run: deploy/dev/install.sh docker.io
       - run: deploy/dev/run-tests.sh ${{ matrix.group }}
+
+  # The jobs above use the oldest system that we support. This tag follows Swift's newest release and its newest Ubuntu.
+  newest-system:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: swift:latest
+      options: --init
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+
+      - run: deploy/test.sh
