@@ -330,10 +330,10 @@ let folders: KeyValuePairs<String, [Target]> = [
 
     // One test target for each module, in the same folders.
     "Tests/Libraries": [
-        .testTarget(name: "BasicsTests", dependencies: ["Basics"]),
+        .testTarget(name: "BasicsTests", dependencies: ["Basics", "TestSupport"]),
         .testTarget(name: "CurlClientTests", dependencies: ["Basics", "CurlClient", "TestSupport", "WeChatSimulator"]),
         .testTarget(name: "RedisClientTests", dependencies: ["RedisClient", "TestSupport", .nioCore, .nioPosix]),
-        .testTarget(name: "ThreadsTests", dependencies: ["Threads"]),
+        .testTarget(name: "ThreadsTests", dependencies: ["TestSupport", "Threads"]),
     ],
     "Tests/Platform": [
         .testTarget(
@@ -425,7 +425,10 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "Localization", "ServerFixtures", "Storage", "TestSupport", .httpTypes, .hummingbirdCore, .nioHTTP1,
             ]
         ),
-        .testTarget(name: "DrillsTests", dependencies: ["CurlClient", "Drills", "KeeperCore", "Localization"]),
+        .testTarget(
+            name: "DrillsTests",
+            dependencies: ["CurlClient", "Drills", "KeeperCore", "Localization", "TestSupport"]
+        ),
         .testTarget(
             name: "GatewayTests",
             dependencies: [
@@ -436,17 +439,18 @@ let folders: KeyValuePairs<String, [Target]> = [
         ),
     ],
     "Tests/Lab": [
-        .testTarget(name: "ClusterSimulationTests", dependencies: ["ClusterSimulation", "KeeperCore"]),
+        .testTarget(name: "ClusterSimulationTests", dependencies: ["ClusterSimulation", "KeeperCore", "TestSupport"]),
         .testTarget(
             name: "WeChatSimulatorTests",
-            dependencies: ["Basics", "CurlClient", "KeeperCore", "WeChatSimulator"]
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "TestSupport", "WeChatSimulator"]
         ),
     ],
     "Tests": [
         .testTarget(
             name: "KeeperServerTests",
             dependencies: [
-                "HTTPServer", "KeeperConfiguration", "KeeperNode", "KeeperServer", "ServerFixtures", .httpTypes,
+                "HTTPServer", "KeeperConfiguration", "KeeperNode", "KeeperServer", "ServerFixtures", "TestSupport",
+                .httpTypes,
             ]
         ),
         .testTarget(

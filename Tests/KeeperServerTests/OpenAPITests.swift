@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestSupport
 import Testing
 
 @testable import HTTPServer
@@ -7,7 +8,7 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct OpenAPITests {
+@Suite(.throttled) struct OpenAPITests {
     /// The gateway handles these paths, so they have no route.
     private let loginPaths = ["/sns/jscode2session", "/sns/oauth2/access_token"]
 

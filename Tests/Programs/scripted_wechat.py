@@ -1,6 +1,7 @@
 #!/usr/bin/env -S python3 -u
 """Responds to /any/path/NAME with the raw bytes of the file PREFIX + NAME: scripted_wechat.py PORT PREFIX"""
 
+import contextlib
 import http.client
 import socketserver
 import sys
@@ -10,6 +11,12 @@ import urllib.parse
 
 class Handler(socketserver.StreamRequestHandler):
     def handle(self):
+        # The node may hang up at any time.
+        with contextlib.suppress(ConnectionError):
+            if self.rfile.peek():
+                self.respond()
+
+    def respond(self):
         url = urllib.parse.urlsplit(self.rfile.readline().split()[1].decode())
         name = url.path.split("/")[-1]
         query = dict(urllib.parse.parse_qsl(url.query))

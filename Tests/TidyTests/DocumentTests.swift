@@ -1,8 +1,9 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Checks the documentation, and any paths mentioned in docs, scripts and comments.
-struct DocumentTests {
+@Suite(.exclusive) struct DocumentTests {
     /// Contributor docs and bilingual pages.
     private static let untranslatedPages: Set = [
         "architecture.md", "CHANGELOG.md", "CONTRIBUTING.md", "keys.md", "performance.md", "protocol.md", "SECURITY.md",

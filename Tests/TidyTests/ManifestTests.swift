@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 /// Checks that `Package.swift` describes the real dependencies between modules.
 ///
 /// SwiftPM does not enforce this, because it lets a module import anything that happens to be built already.
-struct ManifestTests {
+@Suite(.exclusive) struct ManifestTests {
     /// These come with the toolchain, so no target lists them.
     private static let toolchainModules: Set = [
         "Dispatch", "Foundation", "FoundationEssentials", "FoundationNetworking", "Glibc", "Synchronization", "Testing",

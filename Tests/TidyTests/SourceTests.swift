@@ -1,7 +1,8 @@
+import TestSupport
 import Testing
 
 /// Source code rules that the compiler and swift-format can't enforce.
-struct SourceTests {
+@Suite(.exclusive) struct SourceTests {
     /// The modules that run in the simulation.
     ///
     /// They must be deterministic, so that a run can be replayed from its seed.
@@ -58,6 +59,17 @@ struct SourceTests {
         for file in try Repository.files(in: "Tests", endingIn: ".swift") {
             let names = try Repository.text(of: file).captures(of: #"(?s)^ *@Test\b.*?\bfunc ([^(]+)"#)
             #expect(names.filter { !$0.hasPrefix("`") } == [], "\(file)")
+        }
+    }
+
+    @Test func `suites with asynchronous tests are throttled`() throws {
+        for file in try Repository.files(in: "Tests", endingIn: ".swift") {
+            let suites = try Repository.text(of: file).captures(of: #"(?s)^((?:@Suite|struct|final class)\b.*?^\})"#)
+            for suite in suites {
+                let hasAsyncTest = try !suite.captures(of: #"`\([^{]*\b(async)\b"#).isEmpty
+                let isThrottled = try !suite.captures(of: #"^@Suite\(.*\.(throttled|exclusive)"#).isEmpty
+                #expect(isThrottled || !hasAsyncTest, "\(file) needs @Suite(.throttled)")
+            }
         }
     }
 

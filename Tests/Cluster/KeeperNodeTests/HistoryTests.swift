@@ -6,7 +6,7 @@ import WeChatSimulator
 
 @testable import NodeFixtures
 
-@Suite(.timeLimit(.minutes(3))) struct HistoryTests {
+@Suite(.throttled, .timeLimit(.minutes(3))) struct HistoryTests {
     @Test func `a repeated failure is recorded once`() async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.error(-1), times: 2))

@@ -5,7 +5,7 @@ import Testing
 
 @testable import NodeFixtures
 
-@Suite(.timeLimit(.minutes(3))) struct MirrorWriterTests {
+@Suite(.throttled, .timeLimit(.minutes(3))) struct MirrorWriterTests {
     @Test func `the leader retries a failed write`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start(apps: [makeApp(mirror: "key")])

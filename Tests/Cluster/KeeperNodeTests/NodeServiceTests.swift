@@ -9,7 +9,7 @@ import WeChatSimulator
 @testable import KeeperNode
 @testable import NodeFixtures
 
-@Suite(.timeLimit(.minutes(3))) struct NodeServiceTests {
+@Suite(.throttled, .timeLimit(.minutes(3))) struct NodeServiceTests {
     @Test func `a console-only alarm is shown but not sent`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()

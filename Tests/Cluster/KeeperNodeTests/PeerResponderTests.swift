@@ -9,7 +9,7 @@ import Testing
 @testable import NodeFixtures
 @testable import Storage
 
-@Suite(.timeLimit(.minutes(3))) struct PeerResponderTests {
+@Suite(.throttled, .timeLimit(.minutes(3))) struct PeerResponderTests {
     /// A peer that asks the recipient to refresh an unknown app.
     private struct Sender {
         let responder: PeerResponder

@@ -8,7 +8,7 @@ import WeChatSimulator
 @testable import NodeFixtures
 
 /// Tests event reporting through the log, history, alarms and webhook.
-@Suite(.timeLimit(.minutes(3))) struct ReportingTests {
+@Suite(.throttled, .timeLimit(.minutes(3))) struct ReportingTests {
     @Test func `a revoked token is reported everywhere without mentioning secrets or Redis`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()

@@ -60,7 +60,7 @@ extension Registrar.State {
     fileprivate func accepts(_ key: String) -> Bool { directory.holder(ofKey: key) != nil }
 }
 
-@Suite struct RegistrarTests {
+@Suite(.throttled) struct RegistrarTests {
     @Test func `a node loads every change at startup, and Redis stores none in plaintext`() async throws {
         try await Harness.with { harness in
             try await harness.run("a") { try await $0.commit(.putApp("wxnew")) }

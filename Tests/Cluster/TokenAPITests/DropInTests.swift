@@ -1,10 +1,11 @@
 import KeeperCore
+import TestSupport
 import Testing
 
 @testable import ServerFixtures
 
 /// Tests the WeChat-compatible token and ticket endpoints that SDKs call.
-@Suite struct DropInTests {
+@Suite(.throttled) struct DropInTests {
     /// A request and its expected response.
     ///
     /// The response must match exactly, because Go and C# reject `"3600"` and `3600.0`.

@@ -1,4 +1,5 @@
 import KeeperCore
+import TestSupport
 import Testing
 import TokenAPI
 
@@ -7,7 +8,7 @@ import TokenAPI
 @testable import ServerFixtures
 
 /// Checks that reads get the same response whether they are served on the event loop or by the router.
-@Suite struct FastPathTests {
+@Suite(.throttled) struct FastPathTests {
     private static let clients = [
         TestConfiguration.client("bot", "apps: [wx1], can: [call]"),
         TestConfiguration.client("near", "apps: [wx1], from: [10.1.0.0/16]"),

@@ -1,11 +1,12 @@
 import Console
+import TestSupport
 import Testing
 
 @testable import KeeperCore
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct HealthTests {
+@Suite(.throttled) struct HealthTests {
     @Test(arguments: ["/livez", "/readyz", "/leader", "/health"])
     func `a health check needs no key and reveals no app or address`(path: String) async throws {
         try await TestServer.with { node in

@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import KeeperCore
 @testable import ServerFixtures
 
-@Suite struct OperateTests {
+@Suite(.throttled) struct OperateTests {
     private struct StepDown {
         let outcome: StepDownOutcome
         var forwardedOutcome: StepDownOutcome?

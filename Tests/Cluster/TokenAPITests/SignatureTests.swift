@@ -1,9 +1,10 @@
 import Basics
+import TestSupport
 import Testing
 
 @testable import ServerFixtures
 
-@Suite struct SignatureTests {
+@Suite(.throttled) struct SignatureTests {
     @Test func `a WeCom signature uses the corpid and ignores the URL fragment`() async throws {
         let url = "https://hr.example/页?a=1+2&b=%20"
         try await TestServer.with { node in

@@ -9,7 +9,7 @@ import WeChatAPI
 @testable import ServerFixtures
 
 /// Tests reading and reporting tokens through the native API.
-@Suite struct TokenTests {
+@Suite(.throttled) struct TokenTests {
     struct FailedRefresh: Sendable {
         let response: RefreshResponse
         var status = 503

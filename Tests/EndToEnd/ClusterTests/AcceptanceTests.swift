@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// What wxkeeper is for, tested with three real nodes, a real Redis and a simulated WeChat.
-@Suite struct AcceptanceTests {
+@Suite(.throttled) struct AcceptanceTests {
     private let apps = [LabApp(stable), LabApp(classic, .classic)]
 
     @Test func `nodes that start together elect one leader`() async throws {

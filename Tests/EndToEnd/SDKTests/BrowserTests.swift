@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Runs the pytest suite in `Programs/console`, whose output names each test that fails.
-@Suite(.needsSDKs) struct BrowserTests {
+@Suite(.throttled, .needsSDKs) struct BrowserTests {
     @Test func `the console works in Chromium`() async throws {
         try await Sandbox.with { sandbox in
             // A test may take a minute to fail, so stop in time to print the report.

@@ -3,7 +3,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests the code samples in the guides.
-@Suite(.serialized, .needsSDKs)
+@Suite(.throttled, .serialized, .needsSDKs)
 struct RecipeTests {
     @Test(arguments: ["wechatpy", "werobot"])
     func `the Python hook retries uploads and downloads`(library: String) async throws {

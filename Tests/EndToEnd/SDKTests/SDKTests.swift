@@ -6,7 +6,7 @@ import WeChatSimulator
 /// Runs unmodified third-party clients against real nodes behind the shipped HAProxy and nginx configurations.
 ///
 /// The tests in other files extend this suite so that they are serialized too.
-@Suite(.serialized, .needsSDKs)
+@Suite(.throttled, .serialized, .needsSDKs)
 struct SDKTests {
     // MARK: Tokens
 

@@ -6,7 +6,7 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct CallLogTests {
+@Suite(.throttled) struct CallLogTests {
     private static let rid = "6aac005a-01bfdbee-79769285"
 
     private static func rejecting(_ errcode: Int, _ errmsg: String) -> ScriptedWeChat.Script {

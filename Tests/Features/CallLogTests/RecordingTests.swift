@@ -6,7 +6,7 @@ import Testing
 
 @testable import CallLog
 
-@Suite(.serialized) struct RecordingTests {
+@Suite(.throttled, .serialized) struct RecordingTests {
     @Test func `a failure is still found after a flood of successes`() async throws {
         try await withStore { store in
             var node = TestNode(store: store)

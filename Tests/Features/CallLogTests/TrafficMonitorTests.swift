@@ -7,7 +7,7 @@ import Testing
 @testable import Alarms
 @testable import CallLog
 
-@Suite struct TrafficMonitorTests {
+@Suite(.throttled) struct TrafficMonitorTests {
     @Test func `a new node detects an exhausted quota from other nodes' records`() async throws {
         try await withStore { store in
             var other = TestNode("b", store: store)

@@ -8,7 +8,7 @@ import Testing
 
 @testable import Callbacks
 
-@Suite struct BacklogMonitorTests {
+@Suite(.throttled) struct BacklogMonitorTests {
     private static let keyring = Keyring(Secret("secret"))
     private let prefix = "wxkeeper:{prod}:events:"
 

@@ -11,7 +11,7 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct CallbackTests {
+@Suite(.throttled) struct CallbackTests {
     private static let aesKey = String(repeating: "A", count: 43)
 
     private static func configuration(node: String = "") -> String {

@@ -6,7 +6,7 @@ import Testing
 @testable import Callbacks
 
 /// Checks that the inbox and the Redis queue follow the same rules for claiming events.
-@Suite struct ClaimTests {
+@Suite(.throttled) struct ClaimTests {
     private struct Queue {
         let add: ([StoredEvent]) async throws -> Void
         let claim: (Claim) async throws -> [StoredEvent]

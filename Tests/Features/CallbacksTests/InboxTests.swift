@@ -4,7 +4,7 @@ import Testing
 
 @testable import Callbacks
 
-@Suite struct InboxTests {
+@Suite(.throttled) struct InboxTests {
     @Test func `an offered row is not delivered from the disk until it is taken back`() async throws {
         try await withInbox { inbox, _ in
             try await inbox.add(events: [event(1)], isOffered: true)

@@ -10,7 +10,7 @@ import Testing
 @testable import HTTPServer
 @testable import ServerFixtures
 
-@Suite struct ReplySlotTests {
+@Suite(.throttled) struct ReplySlotTests {
     private let recorder = RequestRecorder(outcomes: OutcomeLedger()) { _, _ in }
 
     /// Sends three consecutive pushes to a broker whose replying subscriber refuses connections.

@@ -8,7 +8,7 @@ import Testing
 
 @testable import Callbacks
 
-@Suite struct SharedQueueTests {
+@Suite(.throttled) struct SharedQueueTests {
     private static let keys =
         ["sizes", "due", "receipts", "reports", "notes", "losses"] + ["", ":ids", ":due"].map { "queue:wx1/crm\($0)" }
     private let prefix = "wxkeeper:{prod}:events:"

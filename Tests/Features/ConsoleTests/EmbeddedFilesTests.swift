@@ -1,8 +1,9 @@
+import TestSupport
 import Testing
 
 @testable import ServerFixtures
 
-@Suite struct EmbeddedFilesTests {
+@Suite(.throttled) struct EmbeddedFilesTests {
     @Test func `every imported module is served without a key and can be cached`() async throws {
         try await TestServer.with { node in
             let html = try await node.get("/", key: "watcher-key").body

@@ -2,13 +2,14 @@ import Basics
 import KeeperConfiguration
 import NIOHTTP1
 import Storage
+import TestSupport
 import Testing
 
 @testable import HTTPServer
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct SessionTests {
+@Suite(.throttled) struct SessionTests {
     private let json = "Content-Type: application/json"
     private let configuration = TestConfiguration.standard + TestConfiguration.client("root", "can: [admin]")
 

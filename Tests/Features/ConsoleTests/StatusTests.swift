@@ -14,7 +14,7 @@ import Testing
 @testable import ServerFixtures
 
 /// Tests the routes that require the `observe` permission.
-@Suite struct StatusTests {
+@Suite(.throttled) struct StatusTests {
     @Test(arguments: ["/", "/status", "/history", "/metrics"])
     func `status routes require the observe permission`(path: String) async throws {
         try await TestServer.with { node throws in

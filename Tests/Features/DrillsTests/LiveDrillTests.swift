@@ -1,12 +1,13 @@
 import CurlClient
 import KeeperCore
 import Localization
+import TestSupport
 import Testing
 
 @testable import Drills
 
 /// Tests the decisions of `wxkeeper drill`, on a drill that lasts a minute.
-struct LiveDrillTests {
+@Suite(.throttled) struct LiveDrillTests {
     private let end = Duration.seconds(60)
     private var status = ClusterStatus(
         problems: [],

@@ -1,10 +1,11 @@
 import Basics
+import TestSupport
 import Testing
 
 @testable import ServerFixtures
 
 /// Tests the gateway's authentication and authorization.
-@Suite struct CallerTests {
+@Suite(.throttled) struct CallerTests {
     private let bot = TestConfiguration.client("bot", "apps: [wx1], can: [call, login, observe]")
     private let basicLogin = basicAuthorization("bot", "bot-key")
 

@@ -11,7 +11,7 @@ import WeChatSimulator
 @testable import ServerFixtures
 
 /// Checks that a call reaches WeChat at most once, and the caller gets either the complete response or an error.
-@Suite(.serialized) struct DeliveryTests {
+@Suite(.throttled, .serialized) struct DeliveryTests {
     @Test(arguments: [(100, false), (200_000, false), (700_000, true), (20 << 20, false)])
     func `a body of up to 20 MB is retried after a token refresh`(size: Int, isChunked: Bool) async throws {
         let file = Crypto.randomBytes(size)

@@ -13,7 +13,7 @@ import WeChatSimulator
 @testable import ServerFixtures
 
 /// Tests what the gateway forwards in calls that use the app's token.
-@Suite(.serialized) struct GatewayTests {
+@Suite(.throttled, .serialized) struct GatewayTests {
     @Test func `a call is forwarded with the token, and no credentials leak in either direction`() async throws {
         try await TestServer.withSimulatorAndToken { node, _ in
             let target = try await "//cgi-bin/echo?a=%2B+&access_token=\(node.pass())"

@@ -4,7 +4,7 @@ import Testing
 @testable import ServerFixtures
 
 /// Checks that a misplaced key never reaches WeChat or the log.
-@Suite struct KeyLeakTests {
+@Suite(.throttled) struct KeyLeakTests {
     private static let key = "a-long-Name42Bot-key"
     private let client = TestConfiguration.client("a-long-Name42Bot", "apps: [wx1], can: [call, login], calls: [/wxa/]")
     private let refresh = "/sns/oauth2/refresh_token"

@@ -9,7 +9,7 @@ import WeChatSimulator
 @testable import ServerFixtures
 
 /// Tests calls that use a user's access token or a group robot's key instead of a client key.
-@Suite struct KeylessTests {
+@Suite(.throttled) struct KeylessTests {
     private let userInfo = "/sns/userinfo?access_token=of-a-user&openid=u"
     private let robot = "/cgi-bin/webhook/send?key=of-a-robot"
     private let hello = #"{"msgtype":"text","text":{"content":"hello"}}"#

@@ -7,7 +7,7 @@ import WeChatSimulator
 @testable import ServerFixtures
 
 /// Tests calls in which the gateway replaces a client key with the AppSecret.
-@Suite struct LoginTests {
+@Suite(.throttled) struct LoginTests {
     private struct Rejection {
         let target: String
         let errcode: Int

@@ -6,7 +6,7 @@ import Testing
 @testable import ServerFixtures
 
 /// Sends mutated request targets through the gateway, and checks how nginx interprets each one.
-@Suite(.enabled(if: hasNginx, "needs nginx")) struct MutatedCallTests {
+@Suite(.throttled, .enabled(if: hasNginx, "needs nginx")) struct MutatedCallTests {
     private static let forbiddenPaths = [
         "/sns/component/a",
         "/cgi-bin/clear_quota",

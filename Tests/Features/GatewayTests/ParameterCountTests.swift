@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import ServerFixtures
 
 /// Checks that a call can have up to 100 parameters, with the key in any position.
-@Suite struct ParameterCountTests {
+@Suite(.throttled) struct ParameterCountTests {
     private let bot = TestConfiguration.client("bot", "apps: [wx1], can: [call, login]")
     private let login = "/sns/jscode2session?appid=wx1&secret=bot-key&"
 

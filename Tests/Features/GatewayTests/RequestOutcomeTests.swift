@@ -14,7 +14,7 @@ import WeChatSimulator
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct RequestOutcomeTests {
+@Suite(.throttled) struct RequestOutcomeTests {
     private static let dropIn = "/cgi-bin/token?grant_type=client_credential&appid=wx1&secret="
     private static let login = "/sns/jscode2session?appid=wx1&secret=web-key&js_code=x&grant_type=authorization_code"
     private static let clients =

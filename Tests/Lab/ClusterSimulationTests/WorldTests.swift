@@ -1,8 +1,9 @@
 import ClusterSimulation
 import KeeperCore
+import TestSupport
 import Testing
 
-struct WorldTests {
+@Suite(.exclusive) struct WorldTests {
     @Test(arguments: Trial.Kind.allCases)
     func `random simulations violate no invariant`(kind: Trial.Kind) {
         var rotations = 0

@@ -1,9 +1,10 @@
 import Basics
 import CurlClient
+import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.throttled, .timeLimit(.minutes(3)))
 struct SimulatorServerTests {
     @Test(arguments: [(SimulatedFault.Kind.resetBefore, false), (.resetAfter, true), (.truncated, true)])
     func `a broken connection may hide an issued token`(kind: SimulatedFault.Kind, issuesToken: Bool) async throws {

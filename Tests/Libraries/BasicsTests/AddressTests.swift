@@ -1,8 +1,9 @@
 import Basics
 import Synchronization
+import TestSupport
 import Testing
 
-struct AddressTests {
+@Suite(.throttled) struct AddressTests {
     @Test(arguments: ["2001:db8::1", "10.0.0.1"])
     func `an address round-trips through its description`(text: String) {
         #expect(IPAddress(text)?.description == text)

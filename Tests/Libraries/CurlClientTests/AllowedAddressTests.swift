@@ -1,9 +1,10 @@
 import Basics
 import CurlClient
+import TestSupport
 import Testing
 import WeChatSimulator
 
-struct AllowedAddressTests {
+@Suite(.throttled) struct AllowedAddressTests {
     private let timeout = Duration.seconds(60)
 
     /// Nothing listens on the port, so an attempt to connect would fail with `refused` instead.

@@ -14,7 +14,7 @@ private func makeRequest(to baseURL: String) throws -> CurlRequest {
     CurlRequest(try HTTPURL(baseURL + "/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=secret"))
 }
 
-struct CurlClientTests {
+@Suite(.throttled) struct CurlClientTests {
     private let client = CurlClient()
 
     @Test func `printing a request reveals neither its query nor its headers`() throws {

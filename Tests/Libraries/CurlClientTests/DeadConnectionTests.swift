@@ -3,7 +3,7 @@ import CurlClient
 import TestSupport
 import Testing
 
-struct DeadConnectionTests {
+@Suite(.throttled) struct DeadConnectionTests {
     private let client = CurlClient(usesKeepAlive: true)
 
     @Test(arguments: [("/drop-next", "/"), ("/", "/drop-now")])
@@ -35,7 +35,9 @@ struct DeadConnectionTests {
     private func withServer(_ body: (_ url: String) async throws -> Void) async throws {
         try await Sandbox.with { sandbox in
             let port = try sandbox.port()
-            try await sandbox.start(TestProgram.path("dropping_server.py"), ["\(port)"]).waitFor("listening")
+            let server = try await sandbox.start(TestProgram.path("dropping_server.py"), ["\(port)"])
+            defer { server.expectNoCrash() }
+            try await server.waitFor("listening")
             try await body("http://127.0.0.1:\(port)")
         }
     }

@@ -2,7 +2,7 @@ import RedisClient
 import TestSupport
 import Testing
 
-struct RedisConnectionTests {
+@Suite(.throttled) struct RedisConnectionTests {
     private let connector = RedisConnector(tls: nil)
 
     @Test func `missing a short deadline keeps the connection open and discards the late reply`() async throws {

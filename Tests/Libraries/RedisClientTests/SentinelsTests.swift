@@ -1,8 +1,9 @@
+import TestSupport
 import Testing
 
 @testable import RedisClient
 
-struct SentinelsTests {
+@Suite(.throttled) struct SentinelsTests {
     @Test func `a stale sentinel does not redirect to the old master`() async throws {
         let replies = [
             reply(master: "old", epoch: 1),

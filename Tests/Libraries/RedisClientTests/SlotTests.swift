@@ -1,8 +1,9 @@
+import TestSupport
 import Testing
 
 @testable import RedisClient
 
-struct SlotTests {
+@Suite(.throttled) struct SlotTests {
     /// The numbers are from `CLUSTER KEYSLOT`.
     @Test(arguments: [("123456789", 12739), ("a}{foo}{b}", 12182), ("foo{}{bar}", 8363)])
     func `a key has the same slot as in Redis`(key: String, slot: Int64) {

@@ -1,7 +1,8 @@
+import TestSupport
 import Testing
 import Threads
 
-@Suite(.timeLimit(.minutes(1))) struct BatcherTests {
+@Suite(.throttled, .timeLimit(.minutes(1))) struct BatcherTests {
     @Test func `items that arrive during a batch are processed together, up to the limit`() async {
         let started = AsyncStream<[Int]>.makeStream()
         let gate = AsyncStream<Void>.makeStream()

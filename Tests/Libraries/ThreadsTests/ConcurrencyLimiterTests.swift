@@ -1,8 +1,9 @@
 import Synchronization
+import TestSupport
 import Testing
 import Threads
 
-@Suite(.timeLimit(.minutes(1))) struct ConcurrencyLimiterTests {
+@Suite(.throttled, .timeLimit(.minutes(1))) struct ConcurrencyLimiterTests {
     private let farDeadline = ContinuousClock.now + .seconds(3600)
 
     @Test func `every operation runs, but no more than the limit at once`() async {

@@ -1,7 +1,8 @@
+import TestSupport
 import Testing
 import Threads
 
-@Suite(.timeLimit(.minutes(1))) struct SharedReadsTests {
+@Suite(.throttled, .timeLimit(.minutes(1))) struct SharedReadsTests {
     @Test func `a fresh result is shared per key, unless the caller forces a new read`() async {
         let reads = SharedReads<String, Int>(lifetime: .seconds(3600))
         _ = await reads.value(for: "a") { 1 }

@@ -14,7 +14,7 @@ import Testing
 /// Formatting, signing and delivery of webhook messages.
 ///
 /// The expected signatures come from Python's `hmac`.
-@Suite struct WebhookTests {
+@Suite(.throttled) struct WebhookTests {
     private let oneAlarm = AlarmFormatter.Batch(reports: [makeReport()])
     private let signingTime = Date(timeIntervalSince1970: 1_700_000_000)
 

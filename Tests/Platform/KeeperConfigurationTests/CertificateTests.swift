@@ -4,7 +4,7 @@ import KeeperConfiguration
 import TestSupport
 import Testing
 
-@Suite struct CertificateTests {
+@Suite(.throttled) struct CertificateTests {
     /// A directory with a CA certificate, `ca.pem`, and a certificate that it issued, `leaf.pem`.
     private struct Files {
         let sandbox: Sandbox

@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 /// Parsing of valid configurations.
-@Suite struct ReadingTests {
+@Suite(.throttled) struct ReadingTests {
     // MARK: Sections
 
     private func readEverySection() throws -> Configuration {

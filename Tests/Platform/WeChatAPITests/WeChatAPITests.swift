@@ -17,7 +17,7 @@ private let apps = [
 private let closedPort = "http://127.0.0.1:1"
 private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
 
-@Suite(.serialized) struct WeChatAPITests {
+@Suite(.throttled, .serialized) struct WeChatAPITests {
     // MARK: Fetching
 
     @Test(arguments: [CallKind.classic, .stable, .stableForced, .wecom])

@@ -1,10 +1,11 @@
 import Basics
+import TestSupport
 import Testing
 
 @testable import KeeperCore
 
 /// These suites run serially, because all stores in a process share one thread and have a one-second connect timeout.
-@Suite(.serialized) enum StoreTests {}
+@Suite(.throttled, .serialized) enum StoreTests {}
 
 let secret = Secret("cluster-secret-0123456789")
 let shop = CredentialID(AppID("wxshop"))

@@ -1,4 +1,5 @@
 package import ClusterLab
+import Testing
 
 /// The helper programs in `Tests/Programs`, which are written in Python, C, Lua and Bash.
 package enum TestProgram {
@@ -7,6 +8,16 @@ package enum TestProgram {
     package static func path(_ name: String) -> String { "\(folder)/\(name)" }
 
     package static func source(_ name: String) throws -> String { try readFile(path(name)) }
+}
+
+extension ChildProcess {
+    /// Fails the test if this Python server has exited or one of its handlers has crashed.
+    ///
+    /// Either closes the connection, which a test could mistake for the network error that it expects.
+    package func expectNoCrash() {
+        #expect(terminationStatus == nil)
+        #expect(!output.contains("Traceback"))
+    }
 }
 
 extension Sandbox {

@@ -6,7 +6,7 @@ import WeChatSimulator
 /// Tests runtime changes through the admin API.
 ///
 /// Changes reach every node before the request returns, so these tests don't poll for them.
-@Suite struct AdminTests {
+@Suite(.throttled) struct AdminTests {
     @Test func `adding or revoking a client takes effect on all nodes immediately`() async throws {
         try await withCluster { cluster in
             let added = try await cluster.admin(0).send(

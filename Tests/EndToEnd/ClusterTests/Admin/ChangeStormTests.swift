@@ -4,7 +4,7 @@ import Testing
 /// Two operators change clients concurrently while nodes are killed and Redis is flushed or restored from a backup.
 ///
 /// Unlike in the storm drill, the operators never pause. At the end, all nodes are killed and Redis is flushed.
-@Suite struct ChangeStormTests {
+@Suite(.throttled) struct ChangeStormTests {
     private let changeCount = isLongRun ? 1000 : 160
 
     @Test func `no acknowledged change is lost, and all nodes converge`() async throws {

@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests the alarm webhook of a cluster.
-@Suite struct WebhookTests {
+@Suite(.throttled) struct WebhookTests {
     @Test func `all nodes report a failing webhook until a test alarm is delivered`() async throws {
         try await withCluster {
             $0.startsNodes = false

@@ -4,7 +4,7 @@ import Testing
 /// Tests how the configurations in `deploy/haproxy` and `deploy/nginx` handle admin and operator requests.
 ///
 /// A script stands in for the nodes, so the tests can see exactly what the balancer forwards.
-@Suite struct BalancerAccessTests {
+@Suite(.throttled) struct BalancerAccessTests {
     /// The lab's balancers treat this loopback range as public.
     private let fromPublicAddress = ["--interface", "127.1.0.1"]
 

@@ -4,7 +4,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests the configurations in `deploy/haproxy` and `deploy/nginx`.
-@Suite struct BalancerTests {
+@Suite(.throttled) struct BalancerTests {
     @Test(.enabled(if: hasNginx, "needs nginx; without it, the other balancer tests cover only HAProxy"))
     func `a token can be read through nginx`() async throws {
         try await withCluster {

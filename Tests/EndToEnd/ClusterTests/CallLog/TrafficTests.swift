@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite struct TrafficTests {
+@Suite(.throttled) struct TrafficTests {
     private static let path = "/cgi-bin/message/custom/send"
     private static let greedyKey = "the-key-of-the-greedy-client"
 

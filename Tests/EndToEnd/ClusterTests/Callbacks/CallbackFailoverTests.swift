@@ -5,7 +5,7 @@ import WeChatSimulator
 /// In long-run mode, these tests send 10,000 pushes and outages last up to five minutes.
 ///
 /// They run one at a time, because each keeps much of a core busy.
-@Suite(.serialized) struct CallbackFailoverTests {
+@Suite(.throttled, .serialized) struct CallbackFailoverTests {
     private let count = isLongRun ? 10_000 : 80
     private let perSecond = isLongRun ? 50 : 8
     /// Each response that a pull subscriber misses delays its events by a minute.

@@ -7,7 +7,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests that acknowledged events survive Redis failures, and that a backlog never affects tokens.
-@Suite struct EventLossTests {
+@Suite(.throttled) struct EventLossTests {
     enum RedisLoss: CaseIterable {
         case emptyRestart
         case flush

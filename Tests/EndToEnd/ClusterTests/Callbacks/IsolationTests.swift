@@ -29,7 +29,7 @@ private final class HangingSubscriber: Sendable {
 }
 
 /// These tests run one at a time, because their floods would starve each other.
-@Suite(.serialized) struct IsolationTests {
+@Suite(.throttled, .serialized) struct IsolationTests {
     // MARK: Descriptors and connections
 
     @Test func `a hung subscriber shared by 64 apps does not exhaust file descriptors`() async throws {

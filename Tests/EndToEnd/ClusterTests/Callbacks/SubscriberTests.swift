@@ -87,7 +87,7 @@ struct CallbackFixture {
 
 private let hello = SimulatedPusher.text("confidential")
 
-@Suite struct SubscriberTests {
+@Suite(.throttled) struct SubscriberTests {
     @Test(arguments: [
         hello, #"{"ToUserName":"gh_1","MsgType":"text","Content":"\u4f60", "MsgId":24567890123456789012}"#,
     ])

@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests configuration drift between nodes.
-@Suite struct DifferenceTests {
+@Suite(.throttled) struct DifferenceTests {
     /// An edit to one node's configuration, and the message that `/status` should show for it.
     private struct Edit {
         let old: String

@@ -6,7 +6,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests reloading the configuration file of running nodes.
-@Suite struct ReloadTests {
+@Suite(.throttled) struct ReloadTests {
     @Test func `a reload adds an app and survives a bad file`() async throws {
         try await withCluster { cluster in
             await cluster.expectNoClientImpact(rotations: 1) {

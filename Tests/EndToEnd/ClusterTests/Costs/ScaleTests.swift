@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Checks that time and memory stay bounded as apps, clients and processors are added.
-@Suite(.serialized, .enabled(if: isCostRun)) struct ScaleTests {
+@Suite(.exclusive, .serialized, .enabled(if: isCostRun)) struct ScaleTests {
     @Test func `a change takes under a second with ten thousand apps and a thousand clients`() async throws {
         try await Cluster.with(plan(apps: 10_000)) { cluster in
             try await cluster.nodes.concurrentMap { try await $0.start() }

@@ -3,7 +3,7 @@ import Testing
 import WeChatSimulator
 
 /// Checks the deadlines that operators and WeChat rely on.
-@Suite(.serialized, .enabled(if: isCostRun)) struct SpeedTests {
+@Suite(.exclusive, .serialized, .enabled(if: isCostRun)) struct SpeedTests {
     @Test func `every node serves a token within five seconds of correcting the AppSecret`() async throws {
         try await withCluster {
             $0.startsNodes = false

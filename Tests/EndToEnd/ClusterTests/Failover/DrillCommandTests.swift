@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Tests `wxkeeper drill`.
-@Suite struct DrillCommandTests {
+@Suite(.throttled) struct DrillCommandTests {
     private struct Counts: Decodable, Equatable {
         let failed: Int
         let takeovers: Int

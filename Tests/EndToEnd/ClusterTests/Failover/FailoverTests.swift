@@ -8,7 +8,7 @@ import WeChatSimulator
 ///
 /// A drill keeps up its load however slow the machine is. Several at once can saturate a core, and the simulated WeChat
 /// then reads requests long after the nodes have given up on them, which it reports as overlaps and extra rotations.
-@Suite(.serialized) struct FailoverTests {
+@Suite(.throttled, .serialized) struct FailoverTests {
     @Test func `killing the leader during a call causes one extra rotation`() async throws {
         try await expectDrillToPass("kill-leader-in-call")
     }

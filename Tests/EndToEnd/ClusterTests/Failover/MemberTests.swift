@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite struct MemberTests {
+@Suite(.throttled) struct MemberTests {
     @Test func `a stopped node is remembered until it is removed`() async throws {
         try await withCluster {
             $0.nodes = 2

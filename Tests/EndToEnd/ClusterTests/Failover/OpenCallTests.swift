@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests leader failures while a call that rotates the token is in flight.
-@Suite struct OpenCallTests {
+@Suite(.throttled) struct OpenCallTests {
     @Test func `a leader that is shutting down still stores the new token`() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]

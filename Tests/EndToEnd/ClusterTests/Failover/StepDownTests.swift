@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests handing over the lease at the request of an operator.
-@Suite struct StepDownTests {
+@Suite(.throttled) struct StepDownTests {
     @Test func `a follower forwards operator requests, and the history records the client`() async throws {
         try await withCluster { cluster in
             let leader = try await cluster.leader()

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Tests `wxkeeper-lab demo` by running the commands that it prints.
-@Suite(.serialized) struct DemoTests {
+@Suite(.throttled, .serialized) struct DemoTests {
     @Test func `the demo starts green, and its steps fit on one screen`() async throws {
         try await withDemo { demo, _ in
             let greeting = demo.output.split(separator: "Ctrl-C")[0]

@@ -4,7 +4,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests `wxkeeper-lab` itself.
-@Suite struct LabTests {
+@Suite(.throttled) struct LabTests {
     @Test func `the drill report detects every kind of violation`() async throws {
         let other = LabApp("wxother")
         var plan = ClusterPlan()

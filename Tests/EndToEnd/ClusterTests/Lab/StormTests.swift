@@ -5,7 +5,7 @@ import Testing
 ///
 /// They must not run beside other clusters. On a saturated core, the simulated WeChat responds so slowly that the
 /// healthy nodes become degraded too.
-@Suite(.serialized) struct StormTests {
+@Suite(.exclusive, .serialized) struct StormTests {
     @Test func `every guarantee holds in a one-minute storm`() async throws {
         try await Sandbox.with { sandbox in
             let storm = try await ProcessResult(

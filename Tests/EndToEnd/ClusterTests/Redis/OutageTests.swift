@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests long Redis outages.
-@Suite struct OutageTests {
+@Suite(.throttled) struct OutageTests {
     @Test func `stable and WeCom tokens are refreshed during and after a Redis outage`() async throws {
         try await withCluster {
             $0.leaseTTL = .seconds(3)

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite struct RedisPartitionTests {
+@Suite(.throttled) struct RedisPartitionTests {
     /// `withCluster` checks that no calls have overlapped.
     @Test func `a Redis Cluster master that is cut off with the leader causes no overlapping rotation`() async throws {
         try await withCluster {

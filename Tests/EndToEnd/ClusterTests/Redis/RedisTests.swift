@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests a misconfigured Redis, and an attacker who can write to it but lacks the cluster secret.
-@Suite struct RedisTests {
+@Suite(.throttled) struct RedisTests {
     @Test func `a forged doubt flag causes at most one rotation per minute`() async throws {
         try await withCluster {
             $0.apps = [LabApp(classic, .classic)]

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite struct SecretRotationTests {
+@Suite(.throttled) struct SecretRotationTests {
     private let new = Crypto.randomBytes(20).hex
 
     @Test func `rotating the secret under load loses nothing and leaves nothing for the old secret`() async throws {

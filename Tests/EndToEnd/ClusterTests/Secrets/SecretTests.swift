@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests that secrets do not leak, and that a node needs the cluster secret to take part.
-@Suite struct SecretTests {
+@Suite(.throttled) struct SecretTests {
     @Test func `no secret appears in Redis, responses or logs`() async throws {
         try await withCluster { cluster in
             let token = try await cluster.token(of: stable)

@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests the Redis keys in which `publish` mirrors a token.
-@Suite struct MirrorTests {
+@Suite(.throttled) struct MirrorTests {
     @Test func `tickets, mirrors and history survive a failover`() async throws {
         try await withCluster {
             $0.leaseTTL = .seconds(3)

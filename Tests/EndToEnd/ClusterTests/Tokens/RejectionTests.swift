@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests how a cluster reports and recovers when WeChat rejects its AppSecret or its address.
-@Suite struct RejectionTests {
+@Suite(.throttled) struct RejectionTests {
     private let otherSecret = String(repeating: "ab", count: 16)
 
     @Test func `a reload recovers from a wrong AppSecret`() async throws {

@@ -5,7 +5,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests what a cluster does when another program invalidates its tokens.
-@Suite struct TokenTests {
+@Suite(.throttled) struct TokenTests {
     @Test func `a revoked token of any type is replaced and raises one alarm`() async throws {
         try await withCluster {
             $0.apps = [LabApp(stable), LabApp(classic, .classic), LabApp(office, .wecom)]

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct AccessCommandTests {
+@Suite(.throttled, .serialized) struct AccessCommandTests {
     @Test func `the lists and the history show what a revoked admin left behind`() async throws {
         try await Machine.with { machine in
             try machine.configure()

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct AdminCommandTests {
+@Suite(.throttled, .serialized) struct AdminCommandTests {
     @Test func `starting without a file generates separate admin and client keys`() async throws {
         try await Machine.with { machine in
             let start = "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) WXKEEPER_LISTEN=\(machine.address)"

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct RunTimeAppTests {
+@Suite(.throttled, .serialized) struct RunTimeAppTests {
     private let check = "wxkeeper check --config a.yaml"
     private let asAdmin = "WXKEEPER_KEY=\(clientKey) wxkeeper"
     private let admin = "{ id: ops, key: { value: \(clientKey) }, can: [admin] }"

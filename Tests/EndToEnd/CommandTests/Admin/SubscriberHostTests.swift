@@ -3,7 +3,7 @@ import Testing
 import WeChatSimulator
 
 /// `127.1` stands in for a host name: it is not an IP address to us, and resolves to loopback on every machine.
-@Suite(.serialized) struct SubscriberHostTests {
+@Suite(.throttled, .serialized) struct SubscriberHostTests {
     private let rejection = "127.1 resolves to 127.0.0.1, which is outside node.subscriber-networks"
     private let push = "wxkeeper push \(appid) hello 2>&1"
 

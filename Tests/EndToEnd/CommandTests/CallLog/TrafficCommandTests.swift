@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct TrafficCommandTests {
+@Suite(.throttled, .serialized) struct TrafficCommandTests {
     private let clients = "clients: [{ id: ops, key: { value: \(clientKey) }, apps: all, can: [call, observe] }]\n"
 
     @Test func `a single node logs calls with --log-calls and keeps them across a restart`() async throws {

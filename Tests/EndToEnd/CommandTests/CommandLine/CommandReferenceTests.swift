@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-struct CommandReferenceTests {
+@Suite(.throttled) struct CommandReferenceTests {
     @Test(arguments: [("en", "docs"), ("zh", "docs/zh")])
     func `the command reference matches the help`(language: String, folder: String) async throws {
         let command = "deploy/dev/command-reference.py wxkeeper \(language) | diff \(folder)/reference/commands.md -"

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct RemoteCommandTests {
+@Suite(.throttled, .serialized) struct RemoteCommandTests {
     @Test func `the token and ticket commands print what the node serves`() async throws {
         try await Machine.with { machine in
             try machine.configure(app: "tickets: [jsapi]")

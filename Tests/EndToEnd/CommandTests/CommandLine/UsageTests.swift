@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-@Suite(.serialized) struct UsageTests {
+@Suite(.throttled, .serialized) struct UsageTests {
     @Test(arguments: ["version --json", "serve --help"])
     func `a successful command prints no error`(arguments: String) async throws {
         try await Machine.with { machine in

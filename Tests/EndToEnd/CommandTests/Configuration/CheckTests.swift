@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct CheckTests {
+@Suite(.throttled, .serialized) struct CheckTests {
     private let liveCheck = "wxkeeper check --live --config a.yaml"
 
     @Test(arguments: ["check", "serve"]) func `errors include line numbers`(command: String) async throws {

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct InitTests {
+@Suite(.throttled, .serialized) struct InitTests {
     private let initialize = "echo \(appSecret) | wxkeeper init --appid \(appid) --secret-file -"
 
     @Test func `the printed commands work, and nothing is overwritten`() async throws {

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-@Suite(.serialized) struct ReloadTests {
+@Suite(.throttled, .serialized) struct ReloadTests {
     private let reload = "wxkeeper reload --config a.yaml"
 
     @Test func `a reload applies changes before it returns, and lists those that need a restart`() async throws {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Tests a node that runs as a dedicated user, as it does under systemd.
-@Suite(.serialized, .enabled(if: getuid() == 0, "needs root")) struct ServiceUserTests {
+@Suite(.throttled, .serialized, .enabled(if: getuid() == 0, "needs root")) struct ServiceUserTests {
     private let asService = "setpriv --reuid 61001 --regid 61001 --clear-groups"
     private let asOtherUser = "setpriv --reuid 61002 --regid 61002 --clear-groups"
     private let reload = "./wxkeeper reload --config a.yaml"

@@ -28,6 +28,7 @@ struct Relay {
     ) async throws {
         try await Machine.with { machine in
             let wechat = try await ScriptedWeChat(in: machine.sandbox)
+            defer { wechat.process.expectNoCrash() }
             try machine.configure(clients + "wechat: { watch: 0s, \(keys) }")
             let node = try await machine.serve(
                 "WXKEEPER_WECHAT_BASE_URL=\(wechat.url) \(launcher) wxkeeper serve --inspectable --config a.yaml"

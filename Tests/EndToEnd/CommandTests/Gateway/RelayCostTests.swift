@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Checks that hostile responses and slow callers don't cause excessive CPU usage.
-@Suite(.serialized, .enabled(if: isCostRun)) struct RelayCostTests {
+@Suite(.exclusive, .serialized, .enabled(if: isCostRun)) struct RelayCostTests {
     /// Only libcurl 8.5 is known to need our help with this.
     @Test func `a paused download uses little CPU`() async throws {
         try await Relay.with { relay in

@@ -4,7 +4,7 @@ import Testing
 import WeChatSimulator
 
 /// Tests how the executable handles malformed, slow and malicious responses from WeChat.
-@Suite(.serialized) struct RelayTests {
+@Suite(.throttled, .serialized) struct RelayTests {
     private static let rejection = #"{"errcode":40164,"errmsg":"203.0.113.66 rid: http://x.example/012345678"}"#
     private static let fileHeaders = [
         ["Content-Type: application/json", #"Content-disposition: attachment; filename="a.json""#],

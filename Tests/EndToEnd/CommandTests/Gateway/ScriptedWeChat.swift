@@ -7,8 +7,8 @@ import TestSupport
 /// `responseDelay=N` delays the response.
 struct ScriptedWeChat {
     let url: String
+    let process: ChildProcess
     private let filePrefix: String
-    private let process: ChildProcess
 
     /// Starts a server that issues a stable token and accepts it.
     init(in sandbox: Sandbox) async throws {
@@ -18,6 +18,8 @@ struct ScriptedWeChat {
         process = try await sandbox.start(TestProgram.path("scripted_wechat.py"), ["\(port)", filePrefix])
         try stub("stable_token", #"{"access_token":"the-token-of-the-scripted-wechat","expires_in":7200}"#)
         try stub("get_api_domain_ip", #"{"ip_list":[]}"#)
+        // After a failed call, the node probes `/`.
+        try stub("", "")
         try await process.waitFor("listening")
     }
 

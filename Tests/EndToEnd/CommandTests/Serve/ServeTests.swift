@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.serialized) struct ServeTests {
+@Suite(.throttled, .serialized) struct ServeTests {
     // MARK: Startup
 
     @Test func `a node configured by environment variables serves a token and keeps it after a crash`() async throws {

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-@Suite(.serialized) struct SignalTests {
+@Suite(.throttled, .serialized) struct SignalTests {
     // MARK: SIGTERM
 
     @Test func `the node drains on the first SIGTERM and exits on the second`() async throws {

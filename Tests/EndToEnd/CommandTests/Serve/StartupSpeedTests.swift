@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: isCostRun)) struct StartupSpeedTests {
+@Suite(.exclusive, .enabled(if: isCostRun)) struct StartupSpeedTests {
     @Test func `the first token takes less than three seconds`() async throws {
         try await Machine.with { machine in
             try machine.configure()

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// Tests how a cluster node uses its state directory.
-@Suite(.serialized) struct StateDirectoryTests {
+@Suite(.throttled, .serialized) struct StateDirectoryTests {
     private let serve = "wxkeeper serve --config a.yaml"
     private let adminSection = "clients: [{ id: ops, key: { value: \(clientKey) }, can: [admin] }]\n"
 

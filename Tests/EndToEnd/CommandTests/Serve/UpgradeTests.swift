@@ -4,7 +4,7 @@ import Testing
 /// Starts this version on the data that each release has left behind.
 ///
 /// `deploy/dev/record-sample.sh` records the samples. Never replace one that has been released.
-@Suite(.serialized) struct UpgradeTests {
+@Suite(.throttled, .serialized) struct UpgradeTests {
     private static let releases = ["1.0.0-rc.1"]
 
     @Test(arguments: releases) func `a single node keeps its state`(from release: String) async throws {

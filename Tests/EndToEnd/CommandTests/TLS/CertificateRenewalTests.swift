@@ -5,7 +5,7 @@ import WeChatSimulator
 /// A running node reloads its certificate files when they change, and raises an alarm if that fails.
 ///
 /// These tests run in parallel because they mostly wait for the node to poll the files.
-@Suite struct CertificateRenewalTests {
+@Suite(.throttled) struct CertificateRenewalTests {
     // MARK: Renewal
 
     @Test func `swapping the data symlink renews the certificate without dropping connections`() async throws {

@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// The executable completes TLS handshakes with common clients, and rejects a weak server certificate.
-@Suite(.serialized) struct HandshakeTests {
+@Suite(.throttled, .serialized) struct HandshakeTests {
     @Test func `a ClientHello split across two records is accepted`() async throws {
         try await Machine.with { machine in
             try await machine.configureTLS(key: "rsa:2048")

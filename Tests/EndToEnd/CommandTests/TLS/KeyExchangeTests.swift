@@ -4,7 +4,7 @@ import Testing
 /// A peer cannot force the executable into an expensive TLS key exchange.
 ///
 /// These tests ignore the system's OpenSSL configuration, which could mask a bug by disabling the expensive groups.
-@Suite(.serialized) struct KeyExchangeTests {
+@Suite(.throttled, .serialized) struct KeyExchangeTests {
     private static let noOpenSSLConfig = "OPENSSL_CONF=/dev/null"
     /// TLS 1.2 needs an RSA key to negotiate DHE.
     private static let key = "rsa:2048"

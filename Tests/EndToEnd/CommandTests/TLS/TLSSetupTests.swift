@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 /// The commands that `docs/guides/tls.md` relies on.
-@Suite(.serialized) struct TLSSetupTests {
+@Suite(.throttled, .serialized) struct TLSSetupTests {
     private let join = "wxkeeper init b --join a --id b --listen 127.0.0.1:2130"
 
     @Test func `a joining node is asked for its own certificate and key`() async throws {

@@ -7,7 +7,7 @@ import WeChatSimulator
 /// Runs the alert rules and the dashboard in Prometheus, against a cluster that has traffic and then falls apart.
 ///
 /// To Prometheus, a misspelled metric or label is not an error but an empty result, so each is looked up separately.
-@Suite(.needsSDKs) struct MonitoringTests {
+@Suite(.throttled, .needsSDKs) struct MonitoringTests {
     private let shop = "wxshop"
     private let blog = "wxblog"
 

@@ -8,7 +8,7 @@ import Testing
 @testable import ServerFixtures
 
 /// Authentication, permissions and address restrictions on the native API.
-@Suite struct AccessTests {
+@Suite(.throttled) struct AccessTests {
     private struct Attempt {
         let status: Int
         let request: String

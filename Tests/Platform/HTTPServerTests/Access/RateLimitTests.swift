@@ -1,12 +1,13 @@
 import Basics
 import KeeperConfiguration
+import TestSupport
 import Testing
 
 @testable import HTTPServer
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct RateLimitTests {
+@Suite(.throttled) struct RateLimitTests {
     private let limiter = RateLimiter()
     private let start = ContinuousClock.now
     private var client = Client(defaultKey: Secret("key"))

@@ -6,7 +6,7 @@ import Testing
 @testable import ServerFixtures
 
 /// Tests revoking a client's access while its request is in flight.
-@Suite struct RevocationTests {
+@Suite(.throttled) struct RevocationTests {
     private static let clients =
         TestConfiguration.client("late", "apps: [wx1], can: [read, refresh, login, observe, operate]")
         + TestConfiguration.client("bot", "apps: [wx1], can: [call]")

@@ -7,7 +7,7 @@ import Testing
 @testable import ServerFixtures
 
 /// Checks that hostile requests don't use much more CPU per byte than ordinary requests with an invalid key.
-@Suite(.enabled(if: isCostRun)) struct CostTests {
+@Suite(.exclusive, .enabled(if: isCostRun)) struct CostTests {
     private static let maxCostRatio = 9.0
     /// Swift must reorder these two combining marks whenever it compares them.
     private static let marks = "\u{301}\u{316}"

@@ -9,7 +9,7 @@ import Testing
 @testable import ServerFixtures
 
 /// Tests which connections are evicted when the limit is reached.
-@Suite struct EvictionTests {
+@Suite(.throttled) struct EvictionTests {
     @Test func `calls in flight are neither evicted nor repeated while rejected uploads pile up`() async throws {
         try await TestServer.withScriptedWeChat(limits: .connections(8)) { node, wechat in
             wechat.holdResponses()

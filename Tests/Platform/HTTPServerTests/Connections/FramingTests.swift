@@ -1,12 +1,13 @@
 import Basics
 import NIOCore
 import NIOHTTP1
+import TestSupport
 import Testing
 
 @testable import ServerFixtures
 
 /// HTTP message framing between the client and the router.
-@Suite struct FramingTests {
+@Suite(.throttled) struct FramingTests {
     private let chunkedUpload = http("POST /cgi-bin/media/upload", [Requests.chunked])
 
     @Test func `a request with Java's h2c upgrade is served, and the connection is closed`() throws {

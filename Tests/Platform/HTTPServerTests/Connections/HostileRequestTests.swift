@@ -7,7 +7,7 @@ import Testing
 /// Tests request smuggling over real sockets.
 ///
 /// A request must never be parsed as two requests or consume part of the next one.
-@Suite struct HostileRequestTests {
+@Suite(.throttled) struct HostileRequestTests {
     private struct Sample {
         let request: String
         let status: Int

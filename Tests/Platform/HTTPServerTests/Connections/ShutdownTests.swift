@@ -9,7 +9,7 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct ShutdownTests {
+@Suite(.throttled) struct ShutdownTests {
     @Test func `a draining node disables keep-alive`() async throws {
         try await TestServer.with { node in
             node.fake.with { $0.snapshot.node.me.isDraining = true }

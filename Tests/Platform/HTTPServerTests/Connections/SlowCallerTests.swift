@@ -10,7 +10,7 @@ import TokenAPI
 @testable import ServerFixtures
 
 /// Tests clients that never read their responses, or don't read them until they have finished sending.
-@Suite struct SlowCallerTests {
+@Suite(.throttled) struct SlowCallerTests {
     /// The two kinds of large response.
     ///
     /// Each holds a slot while it is being written.

@@ -9,7 +9,7 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-@Suite struct TLSTests {
+@Suite(.throttled) struct TLSTests {
     @Test(arguments: ["", "\u{16}\u{3}\u{1}\u{2}\0"])
     func `a stalled handshake times out like a request head`(start: String) async throws {
         try await withCertificate { certificate in
