@@ -1,7 +1,7 @@
 #!/usr/bin/env -S python3 -u
 """An HTTP server that drops all packets after /drop-now or /drop-next: dropping_server.py PORT
 
-It demands a higher TTL than any packet has. Unlike a firewall rule or a socket filter, that needs no privileges.
+With IP_MINTTL at 255, the kernel drops incoming packets. Unlike a socket filter, that needs no privileges.
 """
 
 import http.server

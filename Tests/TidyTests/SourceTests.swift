@@ -63,9 +63,9 @@ import Testing
     }
 
     @Test func `suites with asynchronous tests are throttled`() throws {
+        let topLevelType = #"(?s)^((?:@Suite|struct|final class)\b.*?^\})"#
         for file in try Repository.files(in: "Tests", endingIn: ".swift") {
-            let suites = try Repository.text(of: file).captures(of: #"(?s)^((?:@Suite|struct|final class)\b.*?^\})"#)
-            for suite in suites {
+            for suite in try Repository.text(of: file).captures(of: topLevelType) {
                 let hasAsyncTest = try !suite.captures(of: #"`\([^{]*\b(async)\b"#).isEmpty
                 let isThrottled = try !suite.captures(of: #"^@Suite\(.*\.(throttled|exclusive)"#).isEmpty
                 #expect(isThrottled || !hasAsyncTest, "\(file) needs @Suite(.throttled)")

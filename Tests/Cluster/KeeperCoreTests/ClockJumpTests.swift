@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-struct ClockJumpTests {
+@Suite(.exclusive) struct ClockJumpTests {
     @Test(arguments: [1, 3])
     func `credentials that expired during a pause are replaced at once, without an alarm`(nodes: Int) {
         let schedules = Array(repeating: Schedule(), count: nodes)

@@ -1,12 +1,13 @@
 import Basics
 import KeeperConfiguration
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
 @testable import KeeperCore
 
 /// Tests configuration changes and mismatches between nodes.
-struct DifferenceTests {
+@Suite(.exclusive) struct DifferenceTests {
     private static let accountChanges: [@Sendable (inout App) -> Void] = [
         { $0.corporation = "another" },
         { $0.secret = Secret("another application's") },

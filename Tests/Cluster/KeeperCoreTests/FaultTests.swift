@@ -1,4 +1,5 @@
 import Basics
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
@@ -7,7 +8,7 @@ import Testing
 /// Tests half-broken nodes.
 ///
 /// `PartialFailure` covers the load balancers with random faults.
-struct FaultTests {
+@Suite(.exclusive) struct FaultTests {
     // MARK: Readiness
 
     @Test func `a degraded node becomes ready again when only one better peer is left`() {

@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-struct LeaseTests {
+@Suite(.exclusive) struct LeaseTests {
     @Test func `a crashed leader is replaced within the TTL plus half a second`() {
         let cluster = SimulatedCluster()
         cluster.leader.kill()

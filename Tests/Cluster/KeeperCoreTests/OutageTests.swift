@@ -5,7 +5,7 @@ import Testing
 @testable import KeeperCore
 
 /// Tests extended Redis outages.
-struct OutageTests {
+@Suite(.exclusive) struct OutageTests {
     private static let renewable: [CredentialSpec] = [.stable, .wecom]
 
     // MARK: Fetching during an outage

@@ -1,12 +1,13 @@
 import Basics
 import KeeperConfiguration
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
 @testable import KeeperCore
 
 /// Tests the state that leaders and followers expose to clients.
-struct SnapshotTests {
+@Suite(.exclusive) struct SnapshotTests {
     @Test func `a follower knows when the leader will retry`() throws {
         let cluster = SimulatedCluster([.stable], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 45009, .pause(for: .seconds(3600)))

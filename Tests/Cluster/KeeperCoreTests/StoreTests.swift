@@ -1,10 +1,11 @@
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
 @testable import KeeperCore
 
 /// Tests Redis failures, data loss and tampering.
-struct StoreTests {
+@Suite(.exclusive) struct StoreTests {
     // MARK: Failures and data loss
 
     @Test func `followers restore a token that both Redis and the leader have lost`() {

@@ -1,10 +1,11 @@
 import Basics
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-struct TokenTests {
+@Suite(.exclusive) struct TokenTests {
     private static let tokens: [CredentialSpec] = [.classic, .stable, .wecom]
 
     // MARK: Renewals

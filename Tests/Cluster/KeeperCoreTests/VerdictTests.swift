@@ -1,9 +1,10 @@
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-struct VerdictTests {
+@Suite(.exclusive) struct VerdictTests {
     @Test func `a token that failed a probe is never reported as valid`() throws {
         let cluster = SimulatedCluster()
         let credential = try #require(cluster.leader.read(.classic)?.credential)

@@ -2,7 +2,7 @@ import FoundationEssentials
 package import Testing
 
 extension SuiteTrait where Self == ThrottlingTrait {
-    /// Under plain `swift test`, runs the suite's tests one at a time, beside only a few other suites.
+    /// Under plain `swift test`, runs the suite's tests one at a time, alongside at most a few other suites.
     ///
     /// Every suite with asynchronous tests needs this or `exclusive`.
     package static var throttled: Self { Self(slotCount: 1) }
@@ -41,7 +41,7 @@ package struct ThrottlingTrait: SuiteTrait, TestScoping {
 
 /// A counting semaphore.
 ///
-/// It is not fair: an exclusive suite waits until the others are done, instead of keeping free slots from them.
+/// It is not fair: an exclusive suite waits until the others are done, instead of reserving slots.
 private actor Slots {
     static let shared = Slots()
     static let total = min(ProcessInfo.processInfo.activeProcessorCount + 1, 8)
