@@ -88,8 +88,10 @@ jobs:
         run: deploy/dev/install.sh docker.io
       - run: deploy/dev/run-tests.sh ${{ matrix.group }}
 
-  # The jobs above use the oldest system that we support. This tag follows Swift's newest release and its newest Ubuntu.
+  # The jobs above use the oldest system that we support. This image follows Swift's newest release and its newest Ubuntu.
   newest-system:
+    # A change in that image must not block a release.
+    if: github.ref_type != 'tag'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
