@@ -14,6 +14,11 @@ extension FuzzTarget {
                 "/sns/jscode2session?appid=wx1&js_code=a%20b",
                 "//cgi-bin/clear_quota/",
             ]
+        case .gatewayBody:
+            [
+                "secret=k3b9x7q2m5w8r4t6&a=%2F",
+                #"{"token":["wxk_0123456789abcdefghijklmnopqr","wxk_/123456789abcdefghijklmnopqr"],"text":"hello"}"#,
+            ]
         case .json:
             [#"{"a":"b\n\u00e9\ud83d\ude00","c":-1.5e3,"d":[{"e":null}],"f":true}"#, #"{"ids":["a","b"]}"#]
         case .callback:
@@ -41,7 +46,7 @@ extension FuzzTarget {
         }
     }
 
-    private static let configurationSeed = """
+    static let configurationSeed = """
         cluster:
           name: prod
           redis: redis://:${S}@127.0.0.1:6379/0

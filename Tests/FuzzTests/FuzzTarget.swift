@@ -19,6 +19,7 @@ import WeChatAPI
 enum FuzzTarget: String, CaseIterable {
     case parameters
     case gatewayTarget = "gateway-target"
+    case gatewayBody = "gateway-body"
     case json
     case callback
     case callbackCipher = "callback-cipher"
@@ -26,6 +27,11 @@ enum FuzzTarget: String, CaseIterable {
     case redisReply = "redis-reply"
     case redisRecord = "redis-record"
     case weChatReply = "wechat-reply"
+
+    private static let environment = ["S": "k3b9x7q2m5w8r4t6"]
+    private static let directory = try? Directory(
+        Configuration(yaml: configurationSeed, environment: environment, directory: "/nonexistent")
+    )
 
     /// Parses `input`, and returns whether the parser accepted it.
     ///
@@ -35,6 +41,7 @@ enum FuzzTarget: String, CaseIterable {
         switch self {
         case .parameters: parseParameters(input)
         case .gatewayTarget: parseGatewayTarget(input)
+        case .gatewayBody: parseGatewayBody(input)
         case .json: parseJSON(input)
         case .callback: parseCallback(input)
         case .callbackCipher: decryptCallback(input)
@@ -68,6 +75,11 @@ enum FuzzTarget: String, CaseIterable {
         return path.isPlain
     }
 
+    private func parseGatewayBody(_ input: [UInt8]) -> Bool {
+        guard let directory = Self.directory else { return false }
+        return (try? input.withoutCredentials(knownTo: directory)) != nil
+    }
+
     private func parseJSON(_ input: [UInt8]) -> Bool {
         _ = try? JSON.decode([String: [String]].self, from: input)
 
@@ -96,9 +108,8 @@ enum FuzzTarget: String, CaseIterable {
     }
 
     private func parseConfiguration(_ input: [UInt8]) -> Bool {
-        let environment = ["S": "k3b9x7q2m5w8r4t6"]
         do {
-            _ = try Configuration(yaml: String(utf8: input), environment: environment, directory: "/nonexistent")
+            _ = try Configuration(yaml: String(utf8: input), environment: Self.environment, directory: "/nonexistent")
             return true
         } catch {
             for problem in error.problems {

@@ -50,6 +50,6 @@ struct PageParameter {
     }
 
     private func contains(_ part: String) -> Bool {
-        value.firstRange(of: part.utf8) != nil
+        value.contains(text: part)
     }
 }

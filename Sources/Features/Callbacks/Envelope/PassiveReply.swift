@@ -55,7 +55,7 @@ enum PassiveReply: Equatable {
     /// Whether the body has a field of a reply, even if it is too broken to parse.
     private static func hasReplyField(_ body: [UInt8]) -> Bool {
         let folded = body.map(\.asciiLowercased)
-        return ["<encrypt>", "<msgtype>", #""encrypt":"#, #""msgtype":"#].contains { folded.contains($0.utf8) }
+        return ["<encrypt>", "<msgtype>", #""encrypt":"#, #""msgtype":"#].contains { folded.contains(text: $0) }
     }
 
     /// Accepts the common variants of an empty reply.

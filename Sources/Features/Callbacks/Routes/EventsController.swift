@@ -95,7 +95,7 @@ struct EventsController: Sendable {
     }
 
     private static func wait(in query: RequestParameters) throws(APIError) -> Duration {
-        guard query["wait"] != "0" else { return .zero }
+        if query["wait"]?.hasSameBytes(as: "0") == true { return .zero }
         return .seconds(try query.number("wait", max: maxWaitSeconds) ?? 0)
     }
 }

@@ -1,3 +1,4 @@
+import Basics
 import HTTPServer
 import HTTPTypes
 import Hummingbird
@@ -15,7 +16,8 @@ struct LoginPageMiddleware: RouterMiddleware {
         do {
             return try await next(request, context)
         } catch let failure as APIError where failure.status == .unauthorized {
-            let wantsPage = request.headers[.accept]?.contains("text/html") == true
+            let acceptedTypes = request.headers[.accept] ?? ""
+            let wantsPage = Array(acceptedTypes.utf8).contains(text: "text/html")
             guard wantsPage, !request.headers.contains(.authorization) else { throw failure }
 
             var response = EmbeddedFiles.consolePage()

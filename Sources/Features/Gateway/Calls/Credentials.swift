@@ -26,21 +26,30 @@ extension WeChatPath {
 }
 
 extension [UInt8] {
+    /// How many different keys and passes we remove from one body, which is more than any SDK sends.
+    ///
+    /// Each costs a search of the whole body, and an unauthenticated client can send fake ones.
+    private static let maxDistinctCredentials = 4
+
     /// Returns the body with every key or pass replaced by an empty value.
     ///
     /// Some SDKs repeat `access_token` or `secret` in a form or JSON body. Only small bodies that mention one of these
     /// names are parsed, so ordinary calls and uploads pass through unchanged and at no extra cost.
-    /// - Throws: 403 if a key or pass is escaped in a way that we do not recognize.
+    /// - Throws: 403 if a key or pass is escaped in a way that we do not recognize, or there are too many.
     func withoutCredentials(knownTo directory: Directory) throws(APIError) -> [UInt8] {
         guard count <= RequestParameters.maxBodyBytes else { return self }
         // Without their first letters, the names also match `accessToken` and `AppSecret`.
-        guard mentions("oken") || mentions("ecret") else { return self }
+        guard contains(text: "oken") || contains(text: "ecret") else { return self }
+
+        let found = credentials(knownTo: directory).withoutDuplicates
+        guard !found.isEmpty else { return self }
+        guard found.count <= Self.maxDistinctCredentials else { throw APIError(.forbidden, .keyInBody) }
 
         var body = self
-        for credential in credentials(knownTo: directory) {
+        for credential in found {
             // PHP's `json_encode` escapes slashes.
             for spelling in [credential, credential.percentEncoded(), credential.replacing("/", with: "\\/")] {
-                body.replace(spelling.utf8, with: [])
+                body = body.removing(text: spelling)
             }
         }
         guard body.credentials(knownTo: directory).isEmpty else { throw APIError(.forbidden, .keyInBody) }
@@ -54,10 +63,5 @@ extension [UInt8] {
         let nested = parts.prefix(RequestParameters.maxCount).map { String(utf8: $0) }
         let candidates = (fields?.pairs.map(\.value) ?? []) + nested
         return candidates.filter(directory.isCredential).map(\.trimmed)
-    }
-
-    private func mentions(_ name: String) -> Bool {
-        let bytes = [UInt8](name.utf8)
-        return indices.contains { self[$0] == bytes[0] && self[$0...].starts(with: bytes) }
     }
 }

@@ -31,10 +31,12 @@ struct TokenMask {
     }
 
     private func applied(to bytes: [UInt8]) -> [UInt8] {
+        let shortestMatch = secret.prefix(Self.minMatchLength)
         var masked = bytes
         for start in masked.indices where masked[start] == secret.first {
+            // Check this first, because counting allocates.
+            guard masked[start...].starts(with: shortestMatch) else { continue }
             let matchCount = zip(masked[start...], secret).prefix(while: ==).count
-            guard matchCount >= min(secret.count, Self.minMatchLength) else { continue }
             let stars = repeatElement(UInt8(ascii: "*"), count: matchCount)
             masked.replaceSubrange(start..<start + matchCount, with: stars)
         }

@@ -38,7 +38,7 @@ extension ConfigNode {
     }
 
     func word(of words: [String]) -> String? {
-        text(.oneOf(words, insteadOf: written ?? "")) { words.contains($0) }
+        text(.oneOf(words, insteadOf: written ?? "")) { words.contains(where: $0.hasSameBytes) }
     }
 
     func choice<Choice: RawRepresentable<String>>(of choices: [Choice]) -> Choice? {

@@ -53,6 +53,14 @@ struct Relay {
         return try await call(name, "--data-binary @video")
     }
 
+    /// Posts nearly 16 KB to `send`, with 99 values that look like client keys.
+    func postMadeUpKeys(distinctCount: Int) async throws -> String {
+        let keys = (0..<99).map { "wxk_" + String(repeating: "a", count: 25) + "\(100 + $0 % distinctCount)" }
+        let padding = String(repeating: "w", count: 12_000)
+        try machine.sandbox.write(#"{"token":\#(keys),"text":"\#(padding)"}"#, to: "body")
+        return try await call("send", "--data-binary @body")
+    }
+
     /// Pauses 19 MB uploads before their last byte, measures the node's temporary files, and then completes them.
     func stallUploads(_ count: Int, seconds: Int = 2) async throws -> StalledUploads {
         try wechat.stub("upload", "{}")

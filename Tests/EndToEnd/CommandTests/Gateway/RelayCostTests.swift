@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Checks that hostile responses and slow callers don't cause excessive CPU usage.
+/// Checks that hostile input and slow callers don't cause excessive CPU usage.
 @Suite(.exclusive, .serialized, .enabled(if: isCostRun)) struct RelayCostTests {
     /// Only libcurl 8.5 is known to need our help with this.
     @Test func `a paused download uses little CPU`() async throws {
@@ -13,6 +13,17 @@ import Testing
 
             #expect(lastBytes == "end")
             #expect(try await relay.cpuSeconds() - before < 1)
+        }
+    }
+
+    @Test(arguments: [1, 99]) func `made-up keys in a body use little CPU`(distinctCount: Int) async throws {
+        try await Relay.with { relay in
+            try relay.wechat.stub("send", "{}")
+            let before = try await relay.cpuSeconds()
+            for _ in 1...3 {
+                _ = try await relay.postMadeUpKeys(distinctCount: distinctCount)
+            }
+            #expect(try await relay.cpuSeconds() - before < 0.5)
         }
     }
 

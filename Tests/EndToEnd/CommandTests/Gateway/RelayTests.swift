@@ -28,6 +28,15 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a body may repeat a key, but not contain many different ones`() async throws {
+        try await Relay.with { relay in
+            try relay.wechat.stub("send", #"{"errcode":0}"#)
+
+            #expect(try await relay.postMadeUpKeys(distinctCount: 4).contains(#""errcode":0"#))
+            #expect(try await relay.postMadeUpKeys(distinctCount: 5).contains(#""errcode":48001"#))
+        }
+    }
+
     @Test func `a response head that cannot be forwarded returns 504`() async throws {
         try await Relay.with { relay in
             let switching = "HTTP/1.1 101 Switching Protocols\r\n\r\n" + String(repeating: "x", count: 100_000)
