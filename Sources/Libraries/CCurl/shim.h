@@ -103,6 +103,16 @@ static inline void ccurl_detect_dead_peer(int socket, _Bool while_sending) {
     if (while_sending) setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(int));
 }
 
+/// Makes the kernel discard unacknowledged data after `timeout_ms`, or as soon as the socket is closed.
+///
+/// The timeout also works while the process is frozen. Linux counts it from the first retransmission, so it ends a few
+/// round trips late. Errors are ignored, because a sandbox that lacks an option must still get tokens.
+static inline void ccurl_limit_retransmissions(int socket, int timeout_ms) {
+    const struct linger reset_on_close = {.l_onoff = 1, .l_linger = 0};
+    setsockopt(socket, SOL_SOCKET, SO_LINGER, &reset_on_close, sizeof reset_on_close);
+    setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(int));
+}
+
 /// Returns a multi handle, or NULL if libcurl cannot be initialised.
 ///
 /// The limit counts busy and idle connections together. At the limit, a new connection replaces the oldest idle one.

@@ -43,6 +43,11 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var endsAtEarlyJSON = false
     /// Whether the request may use a connection that earlier or later requests use too.
     package var sharesConnection = true
+    /// Whether the kernel must stop retransmitting the request at its deadline, even if this process dies or freezes.
+    ///
+    /// Otherwise a request that has timed out can still arrive seconds later, when a broken link returns. If set, the
+    /// request gets a connection of its own, which ends with a reset.
+    package var limitsRetransmissions = false
     /// Decides which addresses the request may go to, on a new or a reused connection.
     ///
     /// The host's other addresses are skipped. With a `proxy`, this sees only the proxy's address.

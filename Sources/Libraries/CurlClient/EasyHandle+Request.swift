@@ -20,7 +20,7 @@ extension EasyHandle {
         keepsConnection: Bool
     ) throws(CurlError) {
         try setTimeouts(total: min(timeout, Self.maxTimeout), connect: request.connectTimeout)
-        let sharesConnection = request.sharesConnection && !request.isLargeUpload
+        let sharesConnection = request.sharesConnection && !request.isLargeUpload && !request.limitsRetransmissions
         try setConnection(for: request, keepsConnection: keepsConnection && sharesConnection)
         try setAddresses(addresses, of: request.firstHop)
         try setTLS(caFile: request.caFile, keepsConnection: keepsConnection)

@@ -50,7 +50,8 @@ final class Transfer: @unchecked Sendable {
     private var lastProgress = ContinuousClock.now
 
     // The request.
-    private var isConnectionNew = false
+    /// The sockets that libcurl has opened for this request, one for each address that it has tried.
+    private var openedSockets: [CInt] = []
     /// The first address that libcurl was not allowed to connect to.
     private var blockedAddress: String?
     private var hasAllowedAddress = false
@@ -108,6 +109,7 @@ final class Transfer: @unchecked Sendable {
         return lastProgress + timeout
     }
 
+    private var isConnectionNew: Bool { !openedSockets.isEmpty }
     private var isBufferFull: Bool { response.body.count >= bufferLimit }
     private var isSending: Bool { expectsMoreBody || !unsent.isEmpty }
 
@@ -358,8 +360,20 @@ extension Transfer {
         } else {
             wasSent = true
             noteProgress()
+            if request.limitsRetransmissions {
+                limitRetransmissions(from: port)
+            }
         }
         return error == nil
+    }
+
+    private func limitRetransmissions(from port: CInt) {
+        // Round up, since 0 would mean no limit.
+        let millisecondsLeft = (deadline - .now).atLeastZero.milliseconds + 1
+        // libcurl tells us only the port of the socket that it has chosen.
+        for socket in openedSockets where ccurl_local_port(socket) == port {
+            ccurl_limit_retransmissions(socket, CInt(clamping: millisecondsLeft))
+        }
     }
 
     private func allows(_ address: String) -> Bool {
@@ -390,7 +404,7 @@ extension Transfer {
             error = CurlError.closedWithoutResponse
             return false
         }
-        isConnectionNew = true
+        openedSockets.append(socket)
         thread.track(socket: socket)
         ccurl_detect_dead_peer(socket, !request.isLargeUpload)
         return true

@@ -32,7 +32,9 @@ package struct WeChatAPI: Sendable {
     package func fetch(_ app: App, _ kind: CallKind, before deadline: ContinuousClock.Instant) async -> CallOutcome {
         do {
             let response = try await send(for: app, before: deadline) { server in
-                Self.request(for: kind, of: app, at: server)
+                var request = Self.request(for: kind, of: app, at: server)
+                request.limitsRetransmissions = kind.rotates
+                return request
             }
             return Self.outcome(of: kind, for: app, in: response)
         } catch {

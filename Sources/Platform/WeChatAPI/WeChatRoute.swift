@@ -24,6 +24,11 @@ package final class WeChatRoute: Sendable {
         }
     }
 
+    /// Long enough to survive a lost SYN, which Linux resends after one second.
+    ///
+    /// Any longer, and the default `wechat.timeout` would leave a fallback domain too little time.
+    private static let minConnectTimeout = Duration.milliseconds(1500)
+
     /// WeChat's main domain, followed by its fallbacks.
     private let domains: [HTTPURL]
     private let wecom: HTTPURL
@@ -127,9 +132,8 @@ package final class WeChatRoute: Sendable {
             request.proxy = proxy
         }
 
-        // Spend a third of the remaining time connecting, and leave the rest for the response and other domains. Allow
-        // at least one second in case a packet is lost.
-        let timeToConnect = max((deadline - .now) / 3, .seconds(1))
+        // Leave time for the response and for other domains.
+        let timeToConnect = max((deadline - .now) / 3, Self.minConnectTimeout)
         request.connectTimeout = min(request.connectTimeout, timeToConnect)
 
         if server.address.isLoopback {

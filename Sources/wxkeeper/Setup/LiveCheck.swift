@@ -11,7 +11,6 @@ import WeChatAPI
 /// Tests Redis and WeChat, without affecting a node that is already running.
 struct LiveCheck {
     private static let maxApps = 100
-    private static let weChatTimeout = Duration.seconds(10)
 
     let configuration: Configuration
 
@@ -136,7 +135,8 @@ struct LiveCheck {
     ///
     /// The success message cannot include our public IP address, because WeChat only reports that in errors.
     private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
-        switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
+        let timeout = configuration.schedule.callTimeout
+        switch await weChat.verifySecret(of: app, before: .now + timeout) {
         case .noObjection:
             return CheckPhrase.needsNoToken
         case .unverifiable:
@@ -146,7 +146,7 @@ struct LiveCheck {
         case .accepted(let token):
             // WeCom checks our address only when a token is used.
             if app.tokenType == .wecom {
-                let probe = await weChat.probe(app, token, before: .now + Self.weChatTimeout)
+                let probe = await weChat.probe(app, token, before: .now + timeout)
                 if case .inconclusive(let failure) = probe { throw failure }
             }
             return CheckPhrase.secretAccepted

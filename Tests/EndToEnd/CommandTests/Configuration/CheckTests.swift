@@ -17,6 +17,15 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a live check fails if WeChat is too slow for the node`() async throws {
+        try await Machine.with { machine in
+            try machine.configure("wechat: { timeout: 100ms }")
+            machine.wechat.arm(SimulatedFault(.delay, delayBefore: .seconds(1)))
+
+            #expect(try await machine.run(liveCheck).terminationStatus == .exited(69))
+        }
+    }
+
     @Test func `errors are localized`() async throws {
         try await Machine.with { machine in
             try machine.configure("clients：[]")

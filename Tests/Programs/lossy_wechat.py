@@ -1,0 +1,77 @@
+#!/usr/bin/env -S python3 -u
+"""A WeChat with TLS behind a bad link: lossy_wechat.py PORT CERTIFICATE KEY slow|cut
+
+slow    Every handshake takes 1.1 seconds, as it does when a packet is lost.
+cut     Drops the first request's packets for five seconds, and prints whether it arrives after all.
+"""
+
+import contextlib
+import select
+import socket
+import ssl
+import sys
+import threading
+import time
+
+IP_MINTTL = 21
+# A client's last handshake message is shorter than this.
+MIN_REQUEST_BYTES = 150
+
+port, certificate, key, mode = sys.argv[1:]
+tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+tls.load_cert_chain(certificate, key)
+# In TLS 1.3, a client sends its request without waiting for the server to confirm the handshake.
+tls.minimum_version = ssl.TLSVersion.TLSv1_3
+# Sending a ticket to a closed socket would reset the connection, perhaps before the request has arrived.
+tls.num_tickets = 0
+
+
+def respond_slowly(connection):
+    time.sleep(1.1)
+    with contextlib.suppress(OSError), tls.wrap_socket(connection, server_side=True) as connection:
+        connection.recv(4096)
+        body = b'{"access_token":"slow-token","expires_in":7200}'
+        connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+        connection.recv(4096)
+
+
+def unacknowledged_bytes(client_port):
+    """Returns the length of the client's send queue; see proc_net(5)."""
+    with open("/proc/net/tcp") as sockets:
+        for line in sockets:
+            _, local, remote, _, queues, *_ = line.split()
+            if local.endswith(f":{client_port:04X}") and remote.endswith(f":{int(port):04X}"):
+                return int(queues.split(":")[0], 16)
+    return 0
+
+
+def cut(connection):
+    # Let the ClientHello in, and then have the kernel drop every packet for its TTL.
+    select.select([connection], [], [])
+    connection.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 255)
+    connection.setblocking(False)
+    connection = tls.wrap_socket(connection, server_side=True, do_handshake_on_connect=False)
+    with contextlib.suppress(ssl.SSLWantReadError):
+        connection.do_handshake()
+
+    while unacknowledged_bytes(connection.getpeername()[1]) < MIN_REQUEST_BYTES:
+        time.sleep(0.05)
+    print("dropping the request")
+    time.sleep(5)
+
+    connection.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 0)
+    connection.setblocking(True)
+    try:
+        request = connection.recv(4096)
+    except ConnectionResetError:
+        request = b""
+    print("arrived late" if request else "never arrived")
+
+
+server = socket.create_server(("127.0.0.1", int(port)))
+print("listening")
+if mode == "cut":
+    cut(server.accept()[0])
+else:
+    while True:
+        threading.Thread(target=respond_slowly, args=[server.accept()[0]]).start()
