@@ -59,8 +59,9 @@ list_debian_packages() {
         packages+=("$(dpkg-query --search "*/$(basename "$(realpath "$library")")" | sed --quiet '1s/:.*//p')")
     done
 
-    vendor=$(find_text '^ID=\K\w+' /etc/os-release)
-    release=$(find_text '^VERSION_ID="\K[\d.]+' /etc/os-release)
+    vendor=$(sh -c '. /etc/os-release; echo "$ID"')
+    # Debian testing has no version number.
+    release=$(sh -c '. /etc/os-release; echo "${VERSION_ID:-$VERSION_CODENAME}"')
     dpkg-query --show --showformat '${Package} ${Version} ${source:Package}\n' "${packages[@]}" |
         jq --raw-input --raw-output --arg vendor "$vendor" --arg distro "$vendor-$release" '
             split(" ") as [$name, $version, $source]
