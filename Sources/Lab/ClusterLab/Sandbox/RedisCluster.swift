@@ -175,6 +175,7 @@ package struct RedisCluster: Sendable {
             // Keep every replica in its shard, and let it take over even if it has just restarted.
             "cluster-allow-replica-migration no",
             "cluster-replica-validity-factor 0",
+            "enable-debug-command local",
         ]
         return try await RedisServer(settings: settings, port: member.port, in: sandbox)
     }

@@ -48,9 +48,9 @@ import WeChatSimulator
     private func isolateMaster(of redis: RedisCluster, with leader: LabNode, in cluster: Cluster) async throws {
         let master = try await redis.master()
         try await master.runChecked("CONFIG SET cluster-require-full-coverage no")
-        for server in redis.servers where server !== master {
-            // A server ignores messages from servers that it does not know.
-            try await master.runChecked("CLUSTER FORGET \(server.clusterID)")
+        let others = redis.servers.filter { $0 !== master }
+        try await cutClusterBus(between: master, and: others)
+        for server in others {
             try await server.run("ACL", "DELUSER", leader.name)
         }
         for node in cluster.nodes where node !== leader {
@@ -58,6 +58,23 @@ import WeChatSimulator
         }
         try await master.runChecked("ACL SETUSER default -psync -sync")
         try await master.run("CLIENT", "KILL", "TYPE", "replica")
-        try await redis.replicas(of: master)[0].runChecked("CLUSTER FAILOVER TAKEOVER")
+        // This fails harmlessly if the replica has already been elected.
+        try await redis.replicas(of: master)[0].run("CLUSTER", "FAILOVER", "TAKEOVER")
+    }
+
+    /// Makes the master forget the other servers, so that it ignores their messages.
+    ///
+    /// Since Redis 7.2, its pings and pongs would tell them to forget each other too. So it forgets them all at once,
+    /// and stops responding to their pings.
+    private func cutClusterBus(between master: RedisServer, and others: [RedisServer]) async throws {
+        let pingPacketType = 0
+        try await master.runChecked("DEBUG DROP-CLUSTER-PACKET-FILTER \(pingPacketType)")
+
+        var transaction = "MULTI\n"
+        for server in others {
+            transaction += "CLUSTER FORGET \(try await server.clusterID)\n"
+        }
+        transaction += "EXEC\n"
+        try await ProcessResult(running: "redis-cli", ["-p", "\(master.port)"], input: transaction).checked()
     }
 }
