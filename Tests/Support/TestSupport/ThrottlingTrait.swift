@@ -19,7 +19,7 @@ extension SuiteTrait where Self == ThrottlingTrait {
 /// Apply it only to top-level suites. It makes the suite wait rather than each test, because a test's wait would count
 /// towards its time limit.
 package struct ThrottlingTrait: SuiteTrait, TestScoping {
-    /// run-tests.sh sets this variable. It has its own limit and its own groups, which are faster.
+    /// True under run-tests.sh, whose own limit and groups are faster.
     private static let isLimitedByRunner =
         ProcessInfo.processInfo.environment["SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH"] != nil
 
