@@ -15,7 +15,8 @@ class Node(http.server.BaseHTTPRequestHandler):
     def respond(self):
         body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
         if self.path.endswith("drop"):
-            print("dropped", self.command, self.path)
+            # With several arguments, the output of another thread could land between them.
+            print(f"dropped {self.command} {self.path}")
             self.close_connection = True
             return
         text = f"got {self.command} {self.headers['Host']} {self.headers['X-Forwarded-Proto']} {body}"
