@@ -132,6 +132,7 @@ package final class NodeService: Sendable {
             peers: peers,
             directory: directory,
             ownStatus: ownStatus,
+            alarms: alarms,
             schedule: schedule,
             clock: clock,
             forwardLogger: ThrottledLogger(logger)

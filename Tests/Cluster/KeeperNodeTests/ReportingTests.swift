@@ -58,6 +58,25 @@ import WeChatSimulator
         }
     }
 
+    @Test func `an address alarm ends when the node's own check passes again`() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            try await node.waitForCredential()
+            cluster.weChat.put(SimulatedApp(id: shop.rawValue, secret: appSecret, allowList: ["192.0.2.1"]))
+            let error = WeChatError(.addressRejected, errcode: 40164, app: shop)
+            node.service.recordAddressRejection(FetchFailure(rejectedWith: error), app: shop)
+            try await eventually("a rejected check") { cluster.weChat.calls.contains { $0.errcode == 40164 } }
+            #expect(node.alarmKinds.contains(.addressRejected))
+
+            cluster.weChat.put(SimulatedApp(id: shop.rawValue, secret: appSecret))
+
+            // The node repeats its check once a minute.
+            try await eventually("the alarm ends", within: .seconds(120)) {
+                !node.alarmKinds.contains(.addressRejected)
+            }
+        }
+    }
+
     @Test func `an alarm without a notice is logged once`() async throws {
         try await TestCluster.run { cluster in
             let leader = try await cluster.start("a")

@@ -26,6 +26,7 @@ final class NodeAlarms: Sendable {
     let board = AlarmBoard()
 
     private let addressRejections = Mutex<[AppID: AddressRejection]>([:])
+    private let appsWithRejectedCheck = Mutex<Set<AppID>>([])
     private let directory: CurrentDirectory
     private let clock: NodeClock
 
@@ -64,6 +65,23 @@ final class NodeAlarms: Sendable {
     func setAddressRejection(_ failure: FetchFailure?, of app: AppID) {
         let rejection = failure.map { AddressRejection(app: app, failure: $0, until: clock.now + Schedule.day) }
         addressRejections.withLock { $0[app] = rejection }
+    }
+
+    /// Clears the address alarm when this node's token check changes from rejected to accepted.
+    ///
+    /// A check that has always passed proves nothing, because the allow-list may not apply to it.
+    func recordCheck(_ outcome: ProbeOutcome, of app: AppID) {
+        switch outcome {
+        case .inconclusive(let failure) where failure.contact == .addressRejected:
+            appsWithRejectedCheck.withLock { _ = $0.insert(app) }
+        case .alive:
+            let wasRejected = appsWithRejectedCheck.withLock { $0.remove(app) != nil }
+            if wasRejected {
+                setAddressRejection(nil, of: app)
+            }
+        default:
+            break
+        }
     }
 
     private var posted: AlarmBoard.Alarms {

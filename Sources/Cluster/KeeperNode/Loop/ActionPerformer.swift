@@ -11,6 +11,7 @@ struct ActionPerformer: Sendable {
     let peers: PeerClient
     let directory: CurrentDirectory
     let ownStatus: OwnStatus
+    let alarms: NodeAlarms
     let schedule: Schedule
     let clock: NodeClock
     /// Throttled, because during a store outage a node may keep asking a dead leader for a whole day.
@@ -70,7 +71,9 @@ struct ActionPerformer: Sendable {
         guard let app = app(probe.credentialID.app, expectingAccount: probe.account) else {
             return .inconclusive(FetchFailure(.appRemoved))
         }
-        return await weChat.probe(app, probe.token, before: clock.deadline(at: probe.deadline))
+        let outcome = await weChat.probe(app, probe.token, before: clock.deadline(at: probe.deadline))
+        alarms.recordCheck(outcome, of: app.id)
+        return outcome
     }
 
     /// The app as it is configured now, or nil if a reload has removed it or pointed it at another account.
