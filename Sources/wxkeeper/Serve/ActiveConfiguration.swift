@@ -1,4 +1,5 @@
 import Alarms
+import Basics
 import Certificates
 import HTTPServer
 import KeeperConfiguration
@@ -99,6 +100,13 @@ final class ActiveConfiguration: Sendable {
     }
 
     private func install(_ certificates: LoadedCertificates, in state: inout State) throws(CertificateFailure) {
+        // Other nodes verify the certificate against the advertised host.
+        if certificates.role == .server, state.configuration.cluster != nil {
+            let host = state.configuration.node.advertise.address.host
+            let wasValid = state.certificates[.server]?.isValid(forHost: host) == true
+            if wasValid, !certificates.isValid(forHost: host) { throw .lacksHost(host) }
+        }
+
         do {
             switch certificates {
             case .server(let identity): try server.renewTLS(identity)

@@ -40,7 +40,7 @@ extension Alarm {
         return alarm
     }
 
-    /// The node keeps using its previous certificates, but would fail to restart.
+    /// The node keeps using its previous certificates, which a restart would lose.
     package static func certificateUnusable(
         _ node: NodeName,
         _ role: CertificateRole,
@@ -52,15 +52,15 @@ extension Alarm {
             severity: .warning,
             summary: Localized(
                 en: """
-                    node \(node) cannot load the files in \(role) and is still using its previous certificates: \
+                    node \(node) cannot use the files in \(role) and is still using its previous certificates: \
                     \(cause)
                     """,
-                zh: "节点 \(node) 无法加载 \(role) 的文件，继续使用原证书：\(cause)"
+                zh: "节点 \(node) 无法使用 \(role) 的文件，继续使用原证书：\(cause)"
             ),
             advice: failure.advice,
             consequence: Localized(
-                en: "the node retries automatically, but would fail to restart with these files",
-                zh: "节点会自动重试；修复之前不要重启，否则无法启动"
+                en: "the node retries automatically; do not restart it until the files are fixed",
+                zh: "节点会自动重试；修复之前请不要重启"
             )
         )
         var alarm = Alarm(message, name: role.rawValue)
@@ -111,6 +111,8 @@ extension CertificateFailure {
             Localized(en: "the private key does not match the certificate", zh: "私钥与证书不匹配")
         case .unsupported:
             Localized(en: "a key or signature is weak or not supported", zh: "密钥或签名强度不足，或类型不受支持")
+        case .lacksHost(let host):
+            Localized(en: "the new certificate is not valid for \(host)", zh: "新证书不包含 \(host)")
         case .timedOut:
             Localized(en: "reading the files timed out", zh: "读取文件超时")
         }
@@ -131,6 +133,11 @@ extension CertificateFailure {
             Localized(
                 en: "use SHA-256 or stronger, with an ECDSA key or an RSA key of at least 2048 bits",
                 zh: "请使用 SHA-256 及以上签名，ECDSA 或 2048 位以上的 RSA"
+            )
+        case .lacksHost:
+            Localized(
+                en: "issue a certificate that lists the host in node.advertise",
+                zh: "请重新签发证书，并包含 node.advertise 里的主机"
             )
         case .timedOut:
             Localized(

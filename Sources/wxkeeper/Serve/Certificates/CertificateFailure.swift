@@ -29,6 +29,8 @@ package enum CertificateFailure: Error, Hashable, Sendable {
     case keyMismatch
     /// A key or a signature is weak, or of a type that is not supported.
     case unsupported
+    /// The certificate in use is valid for the host in `node.advertise`, but the new one is not.
+    case lacksHost(String)
     /// Reading the files timed out.
     case timedOut
 }

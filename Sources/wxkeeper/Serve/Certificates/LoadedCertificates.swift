@@ -28,6 +28,10 @@ enum LoadedCertificates: Equatable {
         }
     }
 
+    func isValid(forHost host: String) -> Bool {
+        identity?.chain.first?.isValid(forHost: host) == true
+    }
+
     /// Rereads the files using blocking I/O.
     ///
     /// Symlinks are resolved on every read, because both Kubernetes (`..data`) and certbot (`live/`) renew certificates

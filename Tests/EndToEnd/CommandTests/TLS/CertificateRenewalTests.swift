@@ -77,6 +77,16 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a certificate without the advertised host does not replace one that has it`() async throws {
+        try await TLSNode.with(hasRedis: true) { node in
+            _ = try await Certificate.make(for: "DNS:other.example", in: node.machine.sandbox, as: "new")
+            try await node.machine.mountCertificate("new")
+
+            try await node.waitUntil("/status", contains: "the new certificate is not valid for 127.0.0.1")
+            #expect(try await node.isServing("old"))
+        }
+    }
+
     @Test func `a file that hangs is reported and does not stop the next renewal`() async throws {
         try await TLSNode.with { node in
             try await node.machine.makeBlockingPipe("pipe")

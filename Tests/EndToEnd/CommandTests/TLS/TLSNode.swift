@@ -9,7 +9,7 @@ struct TLSNode {
     let process: ChildProcess
     let webhook: ChildProcess
 
-    static func with(daysLeft: Int = 30, _ body: (TLSNode) async throws -> Void) async throws {
+    static func with(daysLeft: Int = 30, hasRedis: Bool = false, _ body: (TLSNode) async throws -> Void) async throws {
         try await Machine.with { machine in
             let webhookPort = try machine.sandbox.port()
             let webhook = try await machine.start("webhook.py \(webhookPort)")
@@ -17,13 +17,14 @@ struct TLSNode {
 
             _ = try await Certificate.make(in: machine.sandbox, as: "old", days: daysLeft)
             try await machine.mountCertificate("old")
+            let cluster = hasRedis ? clusterSection(try await RedisServer(in: machine.sandbox)) : ""
             let yaml = """
                 node: { id: a, listen: "\(machine.address)", tls: { certificate: tls/tls.crt, key: tls/tls.key } }
                 apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
                 alarms: { webhook: { value: "http://127.0.0.1:\(webhookPort)/alarms" } }
                 \(observerSection)
                 """
-            try machine.sandbox.write(yaml, to: "a.yaml")
+            try machine.sandbox.write(cluster + yaml, to: "a.yaml")
 
             let process = try await machine.start()
             try await process.waitFor("code=listening")
