@@ -73,7 +73,8 @@ extension Message {
     }
 
     static func peerUnreachable(_ peer: Member, from node: NodeName, error: String) -> Message {
-        Message(
+        let remedy = adviceForReaching(peer, after: error)
+        return Message(
             code: "peer-unreachable",
             severity: .critical,
             summary: Localized(
@@ -81,15 +82,22 @@ extension Message {
                 zh: "节点 \(node) 连不上节点 \(peer.name)（\(peer.address)）：\(error)"
             ),
             advice: Localized(
-                en: """
-                    check the firewall, and node.advertise on \(peer.name). While \(peer.name) leads, \(node) cannot \
-                    forward reports of invalid tokens
-                    """,
-                zh: """
-                    请检查防火墙和 \(peer.name) 的 node.advertise。\
-                    \(peer.name) 担任 leader 期间，\(node) 无法转发 token 失效的上报
-                    """
+                en: "\(remedy). While \(peer.name) leads, \(node) cannot forward reports of invalid tokens",
+                zh: "\(remedy)。\(peer.name) 担任 leader 期间，\(node) 无法转发 token 失效的上报"
             )
+        )
+    }
+
+    static func adviceForReaching(_ peer: Member, after error: String) -> Localized {
+        if error.utf8.starts(with: PeerClient.tlsFailurePrefix.utf8) {
+            return Localized(
+                en: "set node.peers-ca if you use a private CA, and check node.tls and node.advertise on \(peer.name)",
+                zh: "使用自建 CA 时请设置 node.peers-ca，并检查 \(peer.name) 的 node.tls 和 node.advertise"
+            )
+        }
+        return Localized(
+            en: "if \(peer.name) is running, check its node.advertise and the firewall",
+            zh: "如果 \(peer.name) 仍在运行，请检查它的 node.advertise 和防火墙"
         )
     }
 

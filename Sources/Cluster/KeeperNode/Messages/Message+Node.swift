@@ -25,10 +25,7 @@ extension Message {
                 en: "request to node \(peer.name) at \(peer.address) failed: \(error)",
                 zh: "请求节点 \(peer.name)（\(peer.address)）失败：\(error)"
             ),
-            advice: Localized(
-                en: "if that node is running, check its node.advertise and the firewall",
-                zh: "如果该节点仍在运行，请检查它的 node.advertise 和防火墙"
-            )
+            advice: adviceForReaching(peer, after: error)
         )
     }
 

@@ -14,6 +14,9 @@ struct PeerClient: Sendable {
         let reason: String
     }
 
+    /// Starts the reason for a failed handshake, which needs different advice than a network error.
+    static let tlsFailurePrefix = "TLS failed: "
+
     /// A difference must appear in the console within ten seconds, even if its details are unknown.
     private static let inventoryTimeout = Duration.seconds(5)
     /// Allows one retry, because a node that rejects our timestamp replies with the time to use.
@@ -163,6 +166,8 @@ struct PeerClient: Sendable {
             )
             post.responseLimit = request.operation.maxReplyBytes
             return try await transport(for: request.operation).send(post, to: node, timeout: timeout)
+        } catch let error as CurlError where error.cause == .tls {
+            throw Failure(reason: Self.tlsFailurePrefix + error.description)
         } catch {
             throw Failure(reason: "\(error)")
         }

@@ -55,6 +55,21 @@ import Testing
         }
     }
 
+    @Test func `a node that does not trust its peer's certificate names the setting`() async throws {
+        try await withFirstNode { machine in
+            try await machine.run("sed -i 's/, peers-ca: ca.pem//' a/wxkeeper.yaml").checked()
+            let serve = "wxkeeper serve --config a/wxkeeper.yaml"
+            let port = try machine.sandbox.port()
+
+            let node = try await machine.start(serve)
+            try await machine.start("WXKEEPER_NODE_ID=b WXKEEPER_STATE=b WXKEEPER_LISTEN=127.0.0.1:\(port) \(serve)")
+
+            try await node.waitFor("cannot reach node b")
+            #expect(node.output.contains("node.peers-ca"))
+            #expect(!node.output.contains("firewall"))
+        }
+    }
+
     private func withFirstNode(_ body: (Machine) async throws -> Void) async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)
