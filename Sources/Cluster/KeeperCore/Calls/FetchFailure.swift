@@ -33,6 +33,8 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case lateAnnouncement
         /// No replica acknowledged the call's announcement.
         case notReplicated
+        /// Redis does not allow `WAIT`, so the announcement cannot be confirmed.
+        case waitDenied(StoreRejection)
         /// A classic token cannot be fetched while the store is unavailable.
         case needsStore
         /// The only known credential was fetched by a node that has a different account configured for this app.
@@ -87,7 +89,8 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case .unreachable: .unreachable(detail: nil)
         case .tlsFailed: .tlsFailed(detail: nil)
         case .noResponse: .noResponse(detail: nil)
-        case .proxyRejected, .lateAnnouncement, .notReplicated, .needsStore, .otherAccount, .appRemoved: reason
+        case .proxyRejected, .lateAnnouncement, .notReplicated, .waitDenied, .needsStore, .otherAccount, .appRemoved:
+            reason
         }
     }
 }

@@ -74,7 +74,9 @@ extension CredentialKeeper {
         // The store rejects `begin` if the record or the lease has changed. The next plan starts from the new state.
         guard let callID = fetch.callID, replication.callGuard.revision?.call == callID else { return }
 
-        if !reply.isReplicated {
+        if let denial = reply.waitDenial {
+            callEnded(fetch, .notSent(FetchFailure(.waitDenied(denial))), &context)
+        } else if !reply.isReplicated {
             callEnded(fetch, .notSent(FetchFailure(.notReplicated)), &context)
         } else if replication.callGuard.allowsCall(announcedAt: fetch.startedAt, context) {
             call(fetch, &context)

@@ -12,6 +12,8 @@ package struct StoreReply: Equatable, Sendable {
     package var records: [Record?] = []
     /// False if `begin` needed a replica's acknowledgement and did not get it.
     package var isReplicated = true
+    /// Set if `isReplicated` is false because Redis does not allow `WAIT`.
+    package var waitDenial: StoreRejection?
 
     // The remaining properties are set only in the reply to a tick.
 

@@ -59,7 +59,7 @@ final class ScriptRunner: Sendable {
         if case .begin(let begin) = command {
             let hasOpenedCall = reply.writtenRecord?.call?.id == begin.call.id
             if hasOpenedCall {
-                reply.isReplicated = await replicate(begin, before: deadline)
+                await replicate(begin, updating: &reply, before: deadline)
             }
         }
         return reply
@@ -72,24 +72,27 @@ final class ScriptRunner: Sendable {
         try await master.mainLink.connection(before: deadline).run(script, before: deadline)
     }
 
-    /// Whether a replica acknowledged the open call in time.
+    /// Records in `reply` whether a replica acknowledged the open call in time.
     ///
-    /// At a fixed address no replica is needed, and this is always true. It does not throw, because the call is open
-    /// either way, and the node has to know that in order to close it.
-    private func replicate(_ begin: StoreCommand.Begin, before deadline: ContinuousClock.Instant) async -> Bool {
-        guard let replicaWait else { return true }
+    /// At a fixed address no replica is needed. This does not throw, because the call is open either way, and the node
+    /// has to know that in order to close it.
+    private func replicate(
+        _ begin: StoreCommand.Begin,
+        updating reply: inout StoreReply,
+        before deadline: ContinuousClock.Instant
+    ) async {
+        guard let replicaWait else { return }
 
         do {
-            let isReplicated = try await replicaWait.isReplicated(scripts.confirm(begin), before: deadline)
-            if isReplicated {
+            reply.isReplicated = try await replicaWait.isReplicated(scripts.confirm(begin), before: deadline)
+            if reply.isReplicated {
                 logger.log(nil, on: .replication)
             }
-            return isReplicated
         } catch {
-            if let rejection = StoreError(error).rejection {
-                logger.log(rejection.message, on: .replication)
-            }
-            return false
+            reply.isReplicated = false
+            guard let rejection = StoreError(error).rejection else { return }
+            logger.log(rejection.message, on: .replication)
+            reply.waitDenial = error.isDenial ? rejection : nil
         }
     }
 

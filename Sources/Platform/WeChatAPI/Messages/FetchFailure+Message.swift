@@ -110,6 +110,8 @@ extension FetchFailure {
             )
         case .notReplicated:
             StoreRejection.redis(.notReplicated).message
+        case .waitDenied(let rejection):
+            rejection.message
         case .needsStore:
             Message(
                 code: "classic-needs-redis",

@@ -29,6 +29,19 @@ import WeChatSimulator
         }
     }
 
+    @Test func `the status says so if Redis denies WAIT`() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisCluster(slotOf: "{prod}", replicas: 0, in: machine.sandbox)
+            try await redis.master().run("ACL", "SETUSER", "default", "-wait")
+            let cluster = "cluster: { name: prod, redis: '\(redis.url)', secret: { value: the-cluster-secret } }\n"
+            try machine.configure(app: "api: classic", cluster + observerSection)
+
+            try await machine.start()
+
+            try await machine.waitUntil("WXKEEPER_KEY=\(clientKey) wxkeeper status", prints: "permission for WAIT")
+        }
+    }
+
     @Test func `a node that cannot listen never calls WeChat`() async throws {
         try await Machine.with { machine in
             try machine.configure()
