@@ -103,9 +103,12 @@ struct StartCheck {
         } catch {
             // Tokens alone need no disk in a cluster, and little space on a single node.
             let hasSubscribers = configuration.apps.contains { $0.callback?.subscribers.isEmpty == false }
-            if case .file(.diskFull, _, _)? = error.rejection, !hasSubscribers {
-                warnings.append(Self.describe(error))
-            } else if isSingleNode || hasSubscribers {
+            let isFatal =
+                switch error.rejection {
+                case .file(.diskFull, _, _), .file(.lowOnSpace, _, _): hasSubscribers
+                default: isSingleNode || hasSubscribers
+                }
+            if isFatal {
                 errors.append(Self.describe(error))
             } else {
                 warnings.append(Self.describe(error))

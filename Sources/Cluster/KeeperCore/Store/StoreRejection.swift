@@ -49,6 +49,8 @@ package enum StoreRejection: Hashable, Codable, Sendable {
     /// Why a node cannot use a file in its state directory.
     package enum FileReason: String, Codable, Sendable {
         case diskFull
+        /// The disk has less free space than the databases leave in reserve.
+        case lowOnSpace
         case inaccessible
         /// Another process holds the lock.
         case locked

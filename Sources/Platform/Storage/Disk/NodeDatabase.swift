@@ -256,7 +256,9 @@ package final class NodeDatabase: Sendable {
         guard unsafe statvfs(directory, &disk) == 0 else { throw .file(directory) }
         // Use `Double`, because a file system may report any values and an integer overflow would trap.
         let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
-        guard freeBytes >= Double(minFreeBytes) + Double(extraBytes) else { throw .file(path, code: ENOSPC) }
+        guard freeBytes >= Double(minFreeBytes) + Double(extraBytes) else {
+            throw .rejected(.file(.lowOnSpace, path: path))
+        }
     }
 
     // MARK: Recovery

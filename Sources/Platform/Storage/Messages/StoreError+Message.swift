@@ -255,11 +255,8 @@ extension StoreError {
                 en: "allow all the commands in the ACL rule in docs/reference/redis.md",
                 zh: "请按 docs/zh/reference/redis.md 里的 ACL 开放命令"
             )
-        case .rejected(.file(.diskFull, let path, _)):
-            summary = Localized(
-                en: "the disk that holds \(path) has less than 128 MB free",
-                zh: "\(path) 所在磁盘的剩余空间不足 128 MB"
-            )
+        case .rejected(.file(.diskFull, _, _)):
+            summary = diskMessage.summary
             advice = Localized(en: "make at least 150 MB available", zh: "请清理磁盘，至少留出 150 MB")
         case .rejected(.file(.inaccessible, _, _)):
             summary = diskMessage.summary

@@ -13,6 +13,19 @@ extension StoreRejection {
                 summary: Localized(en: "cannot write \(path): the disk is full", zh: "磁盘已满，无法写入 \(path)"),
                 advice: Localized(en: "free up disk space", zh: "请清理磁盘")
             )
+        case .file(.lowOnSpace, let path, _):
+            Message(
+                code: "disk-low",
+                severity: .warning,
+                summary: Localized(
+                    en: "the disk that holds \(path) has less than 128 MB free",
+                    zh: "\(path) 所在磁盘的剩余空间不足 128 MB"
+                ),
+                advice: Localized(
+                    en: "make at least 150 MB available, or move node.state (WXKEEPER_STATE) to a larger volume",
+                    zh: "请至少留出 150 MB，或把 node.state（WXKEEPER_STATE）移到更大的磁盘上"
+                )
+            )
         case .file(.inaccessible, let path, let detail):
             Message(
                 code: "state-unusable",

@@ -26,6 +26,19 @@ import WeChatSimulator
         }
     }
 
+    @Test(.enabled("needs user namespaces") { await canUnshare() })
+    func `a small volume is reported with the space that it needs`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let volume = "SIZE=100m FOLDER=state WXKEEPER_STATE=state"
+
+            let result = try await machine.run("\(volume) PROGRAM=wxkeeper with_small_disk.sh check --config a.yaml")
+
+            #expect(result.terminationStatus == .exited(0))
+            #expect(result.errors.contains(/less than 128 MB free.*node\.state/))
+        }
+    }
+
     @Test func `errors are localized`() async throws {
         try await Machine.with { machine in
             try machine.configure("clients：[]")

@@ -131,7 +131,7 @@ extension StoreTests {
                 let store = SQLiteTrafficStore(folder: sandbox.path, minFreeBytes: .max)
                 let path = sandbox.path + "/traffic.sqlite"
 
-                await #expect(throws: StoreError.rejected(.file(.diskFull, path: path))) {
+                await #expect(throws: StoreError.rejected(.file(.lowOnSpace, path: path))) {
                     try await store.count(["a"])
                 }
                 #expect(!FileManager.default.fileExists(atPath: path))
