@@ -110,6 +110,17 @@ extension StoreTests {
             }
         }
 
+        @Test func `an inspection only warns about the wrong scheme if there is one shard`() async throws {
+            try await Sandbox.with { sandbox in
+                let settings = ["cluster-enabled yes", "cluster-port \(try sandbox.port())"]
+                let server = try await RedisServer(settings: settings, in: sandbox)
+                try await server.run("CLUSTER", "ADDSLOTSRANGE", "0", "16383")
+                try await eventually("the cluster is up") { try await server.run("SET", "key", "value") == "OK" }
+
+                #expect(try await inspect(server.endpoint).warnings.map(\.code) == ["redis-cluster-scheme"])
+            }
+        }
+
         private func withRedisCluster(replicas: Int, _ body: (RedisCluster) async throws -> Void) async throws {
             try await Sandbox.with { sandbox in
                 try await body(RedisCluster(slotOf: "{test}", replicas: replicas, in: sandbox))

@@ -80,6 +80,19 @@ extension Message {
         advice: Localized(en: "allow INFO", zh: "请开放 INFO 命令")
     )
 
+    static let redisClusterAtFixedAddress = Message(
+        code: "redis-cluster-scheme",
+        severity: .warning,
+        summary: Localized(
+            en: "this server is part of a Redis Cluster, and nodes will not follow a failover or resharding",
+            zh: "连接的是 Redis Cluster，主从切换或迁移槽之后，节点不会自动连接新的主节点"
+        ),
+        advice: Localized(
+            en: "use redis+cluster:// (rediss+cluster:// for TLS) in cluster.redis",
+            zh: "建议把 cluster.redis 改为 redis+cluster://（TLS 用 rediss+cluster://）"
+        )
+    )
+
     package static let redisWithoutSubscribe = Message(
         code: "redis-no-subscribe",
         severity: .warning,

@@ -70,16 +70,19 @@ struct RedisCheck {
         return Int(try await connection().send(wait, before: deadline).integer ?? 0)
     }
 
-    /// Whether we are talking directly to a server of a Redis Cluster.
+    /// Counts the shards if we are talking directly to a server of a Redis Cluster, and returns zero otherwise.
     ///
     /// `INFO` alone cannot tell, because it may come from a cluster behind a proxy, which works like a single server.
-    func isClusterServer() async throws(RedisError) -> Bool {
+    /// A cluster that does not let us list its slots counts as one shard.
+    func countShards() async throws(RedisError) -> Int {
         do {
             let slots = try await runner.backgroundLink.connection().send(["CLUSTER", "SLOTS"], before: deadline)
-            return !slots.elements.isEmpty
+            // A range is `[first slot, last slot, [host, port, id], replicas…]`.
+            let masterIDs = slots.elements.map { $0[2][2].text }
+            return Set(masterIDs).count
         } catch {
-            guard error.rejectionReason == .noPermission else { return false }
-            return try await runner.serverInfo().isClusterEnabled
+            guard error.rejectionReason == .noPermission else { return 0 }
+            return try await runner.serverInfo().isClusterEnabled ? 1 : 0
         }
     }
 

@@ -50,9 +50,14 @@ package struct RedisInspection: Sendable {
             try await runChecks(in: check, hasMirrors: hasMirrors)
             if route.discoversMaster {
                 try await checkReplicas(in: check)
-            } else if try await check.isClusterServer() {
-                // This server has our slot for now, but nodes would not follow it to the next one.
-                failure = Failure(error: .rejected(.redis(.clusterMode)), reply: nil)
+            } else {
+                let shardCount = try await check.countShards()
+                if shardCount == 1 {
+                    warnings.append(.redisClusterAtFixedAddress)
+                } else if shardCount > 1 {
+                    // This server has our slot for now, but nodes would not follow it to the next one.
+                    failure = Failure(error: .rejected(.redis(.clusterMode)), reply: nil)
+                }
             }
         } catch {
             failure = Failure(error, on: route)
