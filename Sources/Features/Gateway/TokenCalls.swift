@@ -39,6 +39,11 @@ struct TokenCalls: Sendable {
             }
         }
         let response = try await send(call, upload, for: app, client: caller.client, from: requester)
+
+        // `confirmAccess` compares prefixes, so it misses an exact path that was replaced by a prefix during the call.
+        if let client = tokens.node.directory.value.client(id: caller.client.id) {
+            try requireListing(of: path, for: client, in: requester.directory)
+        }
         return Response(relaying: response, on: requester.connection, holding: slot)
     }
 
@@ -85,6 +90,13 @@ struct TokenCalls: Sendable {
         return credential
     }
 
+    /// Throws if the path returns a credential, and the client's `calls` do not list it exactly.
+    private func requireListing(of path: WeChatPath, for client: Client, in directory: Directory) throws(APIError) {
+        if case .tokenIfNamed = path.handling, !client.calls.contains(path.text) {
+            throw client.rejection(.pathNotListed(client: client.id, path: path.recorded(knownTo: directory)))
+        }
+    }
+
     /// Authorizes a call, and returns its app and the query fields to forward.
     /// - Throws: 403 if the call is malformed or the client may not send it.
     private func check(
@@ -102,9 +114,7 @@ struct TokenCalls: Sendable {
         guard client.mayCall(path: path.text) else {
             throw client.rejection(.pathNotAllowed(client: client.id, path: path.recorded(knownTo: directory)))
         }
-        if case .tokenIfNamed = path.handling, !client.calls.contains(path.text) {
-            throw client.rejection(.pathNotListed(client: client.id, path: path.recorded(knownTo: directory)))
-        }
+        try requireListing(of: path, for: client, in: directory)
 
         // Reject duplicates and other spellings of our parameters, because WeChat might read one instead of our token.
         let reservedFields = fields.filter(\.isReserved)

@@ -62,7 +62,8 @@ extension Client {
         let keepsAllPermissions = other.permissions.allSatisfy(can)
         let hasAllApps = other.apps?.allSatisfy(mayUse) ?? (apps == nil)
         // An empty list allows all paths.
-        let hasAllPaths = other.calls.isEmpty ? calls.isEmpty : other.calls.allSatisfy(calls.contains)
+        let prefixes = other.calls.isEmpty ? ["/"] : other.calls
+        let hasAllPaths = !other.can(.call) || prefixes.allSatisfy(mayCall)
         return keepsAllPermissions && hasAllApps && hasAllPaths
     }
 }

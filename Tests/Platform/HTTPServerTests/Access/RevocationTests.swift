@@ -65,9 +65,37 @@ import Testing
         try await TestServer.withScriptedWeChat(clients: Self.clients) { node, _ in
             let connection = try await node.begin("/token/refresh")
 
-            node.changeClients { $0.apps = nil }
+            node.changeClients { client in
+                client.apps = nil
+                client.permissions.insert(.call)
+                client.calls = ["/cgi-bin/message/"]
+            }
 
             #expect(try await connection.send(chunk(#"{"access_token":"old"}"#) + chunk("")).status == 200)
+        }
+    }
+
+    @Test(arguments: [
+        ("/cgi-bin/message/custom/send", ["/cgi-bin/"], nil),
+        ("/cgi-bin/message/custom/send", [], nil),
+        ("/cgi-bin/message/custom/send", ["/cgi-bin/media/"], 48001),
+        // This path returns a credential, so a prefix does not allow it.
+        ("/tcb/getqcloudtoken", ["/tcb/"], 48001),
+    ])
+    func `a call in flight completes if its paths are widened`(
+        path: String,
+        calls: [String],
+        errcode: Int?
+    ) async throws {
+        let client = TestConfiguration.client("late", "apps: [wx1], can: [call], calls: [\(path)]")
+        try await TestServer.withScriptedWeChat(clients: client) { node, _ in
+            let connection = try await node.begin(path)
+
+            node.changeClients { $0.calls = calls }
+
+            let reply = try await connection.send(chunk("{}") + chunk(""))
+            #expect(reply.status == 200)
+            #expect(reply.errcode == errcode)
         }
     }
 
