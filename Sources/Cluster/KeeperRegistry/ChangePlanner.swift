@@ -27,7 +27,8 @@ struct ChangePlanner {
         try checkAuthor()
         var change = try planAction()
         // Otherwise a stolen session, which expires, could be exchanged for an admin key, which does not.
-        if request.isFromSession, addsOrEditsAdmin(change) { throw .keyRequired }
+        // It could also lock the other admins out.
+        if request.isFromSession, affectsAdmin(change) { throw .keyRequired }
         if let app = change.app {
             change.details = SubscriberChanges(to: app, in: directory).history
         }
@@ -55,10 +56,11 @@ struct ChangePlanner {
         else { throw .authorRevoked }
     }
 
-    /// Whether the change adds, edits or rotates a client that is an admin before or after it.
-    private func addsOrEditsAdmin(_ change: Change) -> Bool {
+    /// Whether the change is to a client that is an admin before or after it.
+    private func affectsAdmin(_ change: Change) -> Bool {
+        if case .client(let id) = request.item, directory.client(id: id)?.can(.admin) == true { return true }
         guard case .client(let client) = change.entries.last?.content else { return false }
-        return client.can(.admin) || directory.client(id: client.id)?.can(.admin) == true
+        return client.can(.admin)
     }
 
     // MARK: Clients

@@ -82,7 +82,7 @@ package struct Change: Sendable {
 package enum ChangeRejection: Error, Sendable {
     /// Since the request arrived, its key has expired, been revoked or lost the `admin` permission.
     case authorRevoked
-    /// A console session tried to add or edit an admin, or to rotate its key.
+    /// A console session tried to add, edit or revoke an admin, or to rotate its key.
     case keyRequired
     case invalid([Problem])
     case notFound

@@ -150,8 +150,8 @@ extension Message {
         code: "admin-key-required",
         severity: .info,
         summary: Localized(
-            en: "a console session is not enough to add or edit an admin, or to rotate its key",
-            zh: "添加、修改管理员或更换管理员密钥，需要再次验证身份"
+            en: "a console session is not enough to add, edit or revoke an admin, or to rotate its key",
+            zh: "添加、修改、吊销管理员或更换管理员密钥，需要再次验证身份"
         ),
         advice: Localized(
             en: "enter your admin key again, or send it as `Authorization: Bearer KEY`",

@@ -149,7 +149,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a console session cannot obtain an admin key`() async throws {
+    @Test func `a console session cannot add, change or revoke an admin`() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
@@ -166,7 +166,9 @@ import WeChatSimulator
                 (#"shop -X PUT -d '{"apps":"all"}'"#, "200"),
                 (#"shop -X PUT -d '{"can":["admin"]}'"#, "403"),
                 ("deputy/rotate -d {} -H 'Authorization: Bearer \(key)'", "200"),
-                ("deputy -X DELETE", "200"),
+                ("deputy -X DELETE", "403"),
+                ("deputy -X DELETE -H 'Authorization: Bearer \(key)'", "200"),
+                ("shop -X DELETE", "200"),
             ] {
                 let reply = try await machine.run("\(curl)/admin/clients/\(request) -H 'X-Wxkeeper-Session: \(proof)'")
                 #expect(reply.output.hasSuffix(status), "\(request)")

@@ -277,7 +277,8 @@ function revocationText(client, { pending, other_keys: otherKeys }) {
 
 export function showRevokeClient(client) {
   async function submit(values, isForced) {
-    const receipt = await request("DELETE", adminPath("clients", client.id, isForced));
+    const path = adminPath("clients", client.id, isForced);
+    const receipt = await withAdminKey(values, headers => request("DELETE", path, undefined, headers));
     location.hash = href("clients");
     showOutcome(t(`Revoked ${client.id}`, `已吊销 ${client.id}`), revocationText(client, receipt), receipt);
   }
@@ -292,6 +293,7 @@ export function showRevokeClient(client) {
         "该客户端的所有密钥和通行证会在全部节点上立即失效，且无法恢复。",
       )),
       use && element("p", t("Last seen: ", "最近活跃："), timeAgo(use.at), " · ", code(use.address)),
+      client.can.includes("admin") && adminKeyField(),
       ownKeyWarning(client),
     ],
     submit,

@@ -108,6 +108,7 @@ def test_must_confirm_revoking_the_last_admin(operator):
     operator.expect_text("#settings", "configuration file")
     expect(operator.page.get_by_role("button", name="Rotate key")).to_have_count(0)
     operator.press("Revoke", "吊销")
+    operator.enter({"admin-key": ADMIN_KEY})
     operator.submit()
     operator.expect_text("dialog .form-error button", "Continue anyway")
     operator.close_dialog()
