@@ -31,6 +31,15 @@ import Testing
         #expect(errors("cluster:").map(\.keyPath) == ["cluster.redis", "cluster.secret"])
     }
 
+    @Test(arguments: [
+        cluster("redis://:cluster-${S}@h"),
+        cluster("redis://:other-${S}@h", "secondary-secret: { value: 'other-${S}' }"),
+        cluster("redis+sentinel://a,b,c/main", "sentinel: { password: { value: 'cluster-${S}' } }"),
+    ])
+    func `a cluster secret must differ from the Redis passwords`(yaml: String) {
+        expectOne(errors(yaml), containing: "must differ from the Redis and Sentinel passwords")
+    }
+
     @Test func `an empty TLS section does not fall back to plain HTTP`() {
         #expect(errors("node: { tls: }").map(\.keyPath).contains("node.tls.certificate"))
     }

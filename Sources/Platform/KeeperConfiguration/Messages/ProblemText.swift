@@ -127,6 +127,11 @@ extension ProblemText {
         )
     }
 
+    package static let secretIsRedisPassword = ProblemText(
+        en: "must differ from the Redis and Sentinel passwords, because it encrypts the tokens in Redis",
+        zh: "集群密钥用于加密 Redis 里的 token，不能与 Redis 或哨兵的密码相同"
+    )
+
     package static func advertisesLoopback(url: String) -> ProblemText {
         ProblemText(
             en: "nodes on other machines cannot reach \(verbatim: url). Set node.listen and node.advertise",

@@ -25,8 +25,12 @@ extension ClusterSettings {
         let secondary = section.key("secondary-secret", or: "WXKEEPER_CLUSTER_SECONDARY_SECRET")
         secondarySecret = needsSecret ? secondary.secret() : nil
 
-        // A client whose key is one of these secrets could act as a node.
+        let redisPasswords = redis.endpoints.compactMap(\.password)
         for case (let value, let secret?) in [(secret, clusterSecret), (secondary, secondarySecret)] {
+            if redisPasswords.contains(secret) {
+                value.reject(.secretIsRedisPassword)
+            }
+            // A client whose key is one of these secrets could act as a node.
             let digest = Crypto.sha256(secret.reveal().utf8).hex
             section.reader.uniqueValues[.init(text: digest, group: .clientKeys)] = value.keyPath
         }
