@@ -120,6 +120,7 @@ package final class NodeService: Sendable {
         changes = ChangeCoordinator(
             registrar: registrar,
             weChat: weChat,
+            weChatTimeout: schedule.callTimeout,
             peers: peers,
             inventories: inventories,
             table: table,

@@ -22,7 +22,6 @@ struct ChangeCoordinator: Sendable {
         case confirmed, pending, hasOtherKey
     }
 
-    private static let weChatTimeout = Duration.seconds(5)
     private static let peerTimeout = Duration.seconds(2)
     /// Limits the connections that a change opens, because the roster may list many nodes that are long gone.
     ///
@@ -31,6 +30,7 @@ struct ChangeCoordinator: Sendable {
 
     let registrar: Registrar
     let weChat: WeChatAPI
+    let weChatTimeout: Duration
     let peers: PeerClient
     let inventories: InventoryMonitor
     let table: ReadTable
@@ -76,7 +76,7 @@ struct ChangeCoordinator: Sendable {
         let gainsToken = app.hasToken && previous?.hasToken == false
         if hasSameSecret, !gainsToken { return }
 
-        switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
+        switch await weChat.verifySecret(of: app, before: .now + weChatTimeout) {
         case .accepted, .noObjection:
             return
         case .rejected(let failure):

@@ -20,6 +20,17 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a new secret is tested with the node's timeout`() async throws {
+        try await Machine.with { machine in
+            machine.wechat.put(SimulatedApp(id: "wxnew", secret: appSecret))
+            machine.wechat.arm(SimulatedFault(.delay, app: "wxnew", times: 1, delayBefore: .seconds(6)))
+            try machine.configure("wechat: { timeout: 30s }")
+            try await machine.serve()
+
+            try await machine.run("echo \(appSecret) | wxkeeper app add wxnew").checked()
+        }
+    }
+
     @Test func `adding and removing a subscriber preserves other subscribers' keys`() async throws {
         let keys = SimulatedKeys(token: "theProgramsToken", aesKey: nil, receiver: "wxnew")
         try await SimulatedSubscriber.run(keys: keys, behavior: SimulatedSubscriber.echo) { program in
