@@ -10,7 +10,7 @@ package struct SimulatedCall: Sendable {
         case repeated
         /// Completed an ordinary API call or a login.
         case accepted
-        /// Failed with an errcode.
+        /// Failed with an errcode or an HTTP error.
         case rejected
         case ticketIssued = "ticket-issued"
         case ticketRepeated = "ticket-repeated"

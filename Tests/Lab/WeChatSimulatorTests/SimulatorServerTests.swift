@@ -49,6 +49,19 @@ struct SimulatorServerTests {
         }
     }
 
+    @Test(arguments: [("stable_token", 412), ("webhook/send?key=k", 200)])
+    func `WeChat rejects a chunked POST, but WeCom does not`(path: String, status: Int) async throws {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            var request = try CurlRequest(HTTPURL("\(wechat.url)/cgi-bin/\(path)"), method: "POST")
+            request.remainder = .unknown
+
+            let stream = try await CurlClient.shared.open(request, before: .now + .seconds(60))
+            _ = await stream.write(Array("{}".utf8), isLast: true)
+
+            #expect(try await stream.read(atLeast: 1000).status == status)
+        }
+    }
+
     @Test func `a new connection costs another round trip`() async throws {
         try await SimulatorServer.run(apps: apps, latency: .milliseconds(200)) { wechat in
             let start = ContinuousClock.now

@@ -8,6 +8,10 @@ extension SimulatorCore {
         call: inout SimulatedCall,
         at now: Instant
     ) throws(SimulatedError) -> SimulatedReply {
+        if let status = httpError(for: request, as: call) {
+            call.result = .rejected
+            return .empty(status: status)
+        }
         try checkMethod(of: request)
         call.result = .accepted
 
@@ -68,6 +72,13 @@ extension SimulatorCore {
     }
 
     // MARK: Checks
+
+    /// Returns the status for a request that WeChat rejects without an errcode, or nil for any other.
+    private func httpError(for request: SimulatedRequest, as call: SimulatedCall) -> Int? {
+        // We do not know whether WeCom rejects these too.
+        let isChunkedPost = request.method == "POST" && request.headers["transfer-encoding"] != nil
+        return isChunkedPost && !isForWeCom(call) ? 412 : nil
+    }
 
     private func checkMethod(of request: SimulatedRequest) throws(SimulatedError) {
         switch request.endpoint {

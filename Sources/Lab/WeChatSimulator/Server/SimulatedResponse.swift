@@ -23,6 +23,9 @@ struct SimulatedResponse {
             head.headerFields[.contentType] = "image/jpeg"
             head.headerFields[.contentDisposition] = #"attachment; filename="media.jpg""#
             setBody(Self.repeating(Self.pictureBlock, toLength: bytes))
+        case .empty(let code):
+            head.status = HTTPResponse.Status(code: code)
+            setBody([])
         }
     }
 

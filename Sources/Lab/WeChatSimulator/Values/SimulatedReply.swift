@@ -3,4 +3,6 @@ enum SimulatedReply {
     case json(OrderedJSON)
     /// A `SimulatedPicture` of the given length.
     case picture(bytes: Int)
+    /// An HTTP error without a body.
+    case empty(status: Int)
 }
