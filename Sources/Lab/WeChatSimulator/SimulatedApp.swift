@@ -30,8 +30,8 @@ package struct SimulatedApp: Sendable {
     package var perMinute = 10_000
     /// Daily API quotas by path.
     ///
-    /// Unlisted paths are unlimited.
-    package var callsPerDay: [String: Int] = [:]
+    /// Unlisted paths are unlimited. The default comes from a report in WeChat's developer forum.
+    package var callsPerDay = ["/cgi-bin/get_api_domain_ip": 1000]
 
     /// The openids of unsubscribed users.
     ///

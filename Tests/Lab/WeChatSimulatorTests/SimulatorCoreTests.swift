@@ -61,6 +61,14 @@ final class SimulatorCoreTests {
         #expect(errcode(using: fetchClassicToken()) == "0")
     }
 
+    @Test func `a token can be checked a thousand times a day`() {
+        let token = fetchClassicToken()
+
+        let errcodes = (0...1000).map { _ in errcode(using: token) }
+
+        #expect(errcodes.firstIndex(of: "45009") == 1000)
+    }
+
     @Test func `a message to an unsubscribed user is rejected`() {
         var app = shop
         app.unsubscribedUsers = ["gone"]

@@ -81,6 +81,10 @@ package struct StormDrill: Sendable {
         plan.apps = StormSchedule.classicApps.map { LabApp($0, .classic) } + [LabApp(StormSchedule.stableApp)]
         // These two never get a forced refresh, so their tokens last long enough to be renewed.
         plan.apps += [LabApp("wxclassic3", .classic), LabApp("wxstable2")]
+        // A long storm reports more tokens than WeChat would check in a day.
+        for index in plan.apps.indices {
+            plan.apps[index].simulated.callsPerDay = [:]
+        }
         plan.lifetime = .seconds(240)
         plan.overlap = .seconds(60)
         plan.latency = .milliseconds(50)

@@ -24,7 +24,7 @@ extension SimulatedApp {
         stablePerDay = try parameters.number("stable_per_day") ?? stablePerDay
         forcedPerDay = try parameters.number("forced_per_day") ?? forcedPerDay
         perMinute = try parameters.number("per_minute") ?? perMinute
-        callsPerDay = try Self.quotas(parameters["calls_per_day"] ?? "")
+        callsPerDay.merge(try Self.quotas(parameters["calls_per_day"] ?? "")) { _, given in given }
         unsubscribedUsers = Set(parameters["unsubscribed"]?.split(separator: ",").map(String.init) ?? [])
     }
 

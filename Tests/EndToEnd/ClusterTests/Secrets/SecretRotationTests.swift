@@ -173,7 +173,7 @@ extension Cluster {
         var total = 0
         for day in Set([firstDay, today]) {
             let usage = try await front.get("/usage?day=\(day)").text
-            let match = usage.firstMatch(of: /"calls":(\d+),"client":"caller"[^}]*get_api_domain_ip/)
+            let match = usage.firstMatch(of: /"calls":(\d+),"client":"caller"[^}]*getcallbackip/)
             total += match.flatMap { Int($0.1) } ?? 0
         }
         return total
@@ -202,7 +202,7 @@ extension Cluster {
 
 extension LabClient {
     fileprivate func call(with pass: String) async throws -> CurlResponse {
-        try await get("/cgi-bin/get_api_domain_ip?access_token=\(pass)")
+        try await get("/cgi-bin/getcallbackip?access_token=\(pass)")
     }
 }
 

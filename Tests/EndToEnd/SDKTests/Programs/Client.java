@@ -71,7 +71,7 @@ public final class Client {
     var login = "{'grant_type':'client_credential','appid':'" + APPID + "','secret':'" + KEY + "'}";
     field("access_token", "/cgi-bin/stable_token", login);
     var token = client == null ? keeper.token() : field("access_token", "/token?appid=" + APPID, null);
-    var probe = request(System.getenv("WECHAT") + "/cgi-bin/get_api_domain_ip?access_token=" + token, null);
+    var probe = request(System.getenv("WECHAT") + "/cgi-bin/getcallbackip?access_token=" + token, null);
     if (probe.contains("ip_list")) return token;
     if (client == null) return keeper.refresh(token);
     return field("access_token", "/token/refresh", "{'appid':'" + APPID + "','access_token':'" + token + "'}");

@@ -72,7 +72,7 @@ func step(content string) string {
 	token("POST", "/cgi-bin/stable_token", login)
 	token("GET", "/token?appid="+appid, "")
 	current := must(example.Token(context.Background()))
-	probe := os.Getenv("WECHAT") + "/cgi-bin/get_api_domain_ip?access_token=" + current
+	probe := os.Getenv("WECHAT") + "/cgi-bin/getcallbackip?access_token=" + current
 	if _, err := field("ip_list", "GET", probe, ""); err == nil {
 		return current
 	}

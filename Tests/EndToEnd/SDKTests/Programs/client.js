@@ -51,7 +51,7 @@ async function step (content) {
     return field('msgid', `${URL}/cgi-bin/message/custom/send?access_token=${pass}`, { text: { content } })
   }
   const token = await (library === 'example' ? keeper.token() : read())
-  if ((await request(`${WECHAT}/cgi-bin/get_api_domain_ip?access_token=${token}`)).ip_list) return token
+  if ((await request(`${WECHAT}/cgi-bin/getcallbackip?access_token=${token}`)).ip_list) return token
   if (library === 'example') return keeper.refresh(token)
   return field('access_token', `${URL}/token/refresh`, { appid: APPID, access_token: token })
 }

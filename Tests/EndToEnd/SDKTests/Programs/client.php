@@ -67,7 +67,7 @@ function step(string $content): string
     field('access_token', URL . '/cgi-bin/stable_token', LOGIN);
     $keeper = LIBRARY === 'example' ? new Keeper(URL, KEY, APPID) : null;
     $token = $keeper ? $keeper->token() : field('access_token', URL . '/token?appid=' . APPID);
-    if (isset(request(WECHAT . "/cgi-bin/get_api_domain_ip?access_token=$token")['ip_list'])) {
+    if (isset(request(WECHAT . "/cgi-bin/getcallbackip?access_token=$token")['ip_list'])) {
         return $token;
     }
     $report = ['appid' => APPID, 'access_token' => $token];

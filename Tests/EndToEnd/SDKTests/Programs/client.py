@@ -42,13 +42,13 @@ def read():
 
 def use_token(_):
     token = read()
-    if "ip_list" in request(f"{WECHAT}/cgi-bin/get_api_domain_ip?access_token={token}"):
+    if "ip_list" in request(f"{WECHAT}/cgi-bin/getcallbackip?access_token={token}"):
         return token
     return request(URL + "/token/refresh", {"appid": APPID, "access_token": token})["access_token"]
 
 
 def use_sdk(_):
-    sdk.get(WECHAT + "/cgi-bin/get_api_domain_ip")
+    sdk.get(WECHAT + "/cgi-bin/getcallbackip")
     return sdk.token if LIBRARY == "werobot" else sdk.access_token
 
 
