@@ -115,6 +115,18 @@ final class SimulatorCoreTests {
         #expect(errcode(using: doorToken) == "0")
     }
 
+    @Test func `WeCom always reports the full lifetime, but does not extend the token`() {
+        let token = fetchWeComToken(of: desk)
+
+        now = .seconds(7000)
+        let reply = send("/cgi-bin/gettoken?corpid=corp&corpsecret=d")
+        #expect(reply["access_token"] == token)
+        #expect(reply["expires_in"] == "7200")
+
+        now = .seconds(7200)
+        #expect(errcode(using: token) == "42001")
+    }
+
     @Test func `WeCom apps share the corporation's ticket but not their agent tickets`() {
         let tokens = [desk, door, desk].map(fetchWeComToken)
 

@@ -174,7 +174,9 @@ extension SimulatorCore {
 
         call.credential = token.value
         call.isUnnecessary = call.isRotating && remainingLifetime > issuer.lifetime * 2 / 3
-        return ["access_token": token.value, "expires_in": token.remainingLifetime(at: now).wholeSeconds]
+        // WeCom reportedly states the full lifetime every time, even though the token expires sooner.
+        let expiresIn = type == .wecom ? issuer.lifetime : token.remainingLifetime(at: now)
+        return ["access_token": token.value, "expires_in": expiresIn.wholeSeconds]
     }
 
     private mutating func spendQuotas(
