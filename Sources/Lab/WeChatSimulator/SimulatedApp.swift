@@ -42,14 +42,13 @@ package struct SimulatedApp: Sendable {
         id: String,
         secret: String,
         corporation: String? = nil,
-        allowList: [String] = [],
-        tokenLength: Int = 136
+        allowList: [String] = []
     ) {
         self.id = id
         self.secret = secret
         self.corporation = corporation
         self.allowList = allowList
-        self.tokenLength = tokenLength
+        self.tokenLength = corporation == nil ? 136 : 214
     }
 
     var isWeCom: Bool { corporation != nil }

@@ -32,6 +32,13 @@ final class SimulatorCoreTests {
         #expect(errcode(using: third) == "42001")
     }
 
+    @Test func `tokens are Base64URL, and may begin with a hyphen`() {
+        let tokens = (1...500).map { _ in fetchClassicToken() }
+
+        #expect(tokens.contains { $0.hasPrefix("-") })
+        #expect(fetchWeComToken(of: desk).wholeMatch(of: /[A-Za-z0-9_-]{214}/) != nil)
+    }
+
     @Test func `a stable token changes only in its last five minutes`() throws {
         let first = try #require(requestStableToken()["access_token"])
         fetchClassicToken()

@@ -119,7 +119,7 @@ struct CredentialIssuer: Sendable {
 
         let expiresAt = now + lifetime
         let credential = Issued(
-            value: random.hexDigits(count: type.isTicket ? Self.ticketLength : app.tokenLength),
+            value: random.base64URL(count: type.isTicket ? Self.ticketLength : app.tokenLength),
             number: (history.last?.number ?? 0) + 1,
             expiresAt: expiresAt,
             wasForced: isForced,
@@ -154,6 +154,11 @@ struct CredentialIssuer: Sendable {
 }
 
 extension SplitMix64 {
+    mutating func base64URL(count: Int) -> String {
+        let bytes = (0..<count).map { _ in UInt8(truncatingIfNeeded: next()) }
+        return String(bytes.base64URL.prefix(count))
+    }
+
     mutating func hexDigits(count: Int) -> String {
         var digits = ""
         while digits.utf8.count < count {

@@ -82,8 +82,8 @@ struct SimulatedLogins: Sendable {
         }
         let grant = Grant(
             user: code.user,
-            accessToken: random.hexDigits(count: 110),
-            refreshToken: random.hexDigits(count: 110)
+            accessToken: random.base64URL(count: 110),
+            refreshToken: random.base64URL(count: 110)
         )
         grantsByRefreshToken[grant.refreshToken] = grant
         return activate(grant, at: now)
