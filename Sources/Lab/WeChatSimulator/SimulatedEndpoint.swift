@@ -23,6 +23,11 @@ package enum SimulatedEndpoint: String, Sendable, CaseIterable {
     case echo
     case unknown
 
+    /// Whether WeChat labels this endpoint's JSON as `text/plain`.
+    var sendsPlainText: Bool {
+        [.session, .userToken, .userTokenRefresh, .userInfo, .userTokenCheck, .upload, .download].contains(self)
+    }
+
     init(path: String) {
         self =
             switch path {

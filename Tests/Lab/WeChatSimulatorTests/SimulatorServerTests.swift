@@ -36,6 +36,14 @@ struct SimulatorServerTests {
         }
     }
 
+    @Test(arguments: ["/sns/jscode2session", "/cgi-bin/media/upload", "/cgi-bin/media/get"])
+    func `logins and media calls label their JSON as plain text`(path: String) async throws {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            let response = try await wechat.get(path)
+            #expect(response.header("Content-Type") == "text/plain")
+        }
+    }
+
     @Test func `media arrives intact both ways`() async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
             try await wechat.get(classicPath)

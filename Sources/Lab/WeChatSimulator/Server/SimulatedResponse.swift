@@ -29,8 +29,11 @@ struct SimulatedResponse {
         }
     }
 
-    init(_ reply: SimulatedReply, distortedBy fault: SimulatedFault.Kind?) {
+    init(_ reply: SimulatedReply, from endpoint: SimulatedEndpoint, distortedBy fault: SimulatedFault.Kind?) {
         self.init(reply)
+        if case .json = reply, endpoint.sendsPlainText {
+            head.headerFields[.contentType] = "text/plain"
+        }
 
         switch fault {
         case .body(let text):

@@ -229,7 +229,7 @@ package final class SimulatorServer: Sendable {
             finish(call.sequence, as: .reset)
             try await reset(channel)
         default:
-            var response = SimulatedResponse(reply, distortedBy: fault)
+            var response = SimulatedResponse(reply, from: call.endpoint, distortedBy: fault)
             if request.headers["upgrade"] != nil {
                 // NIO stops reading after an upgrade request, which Java's HttpClient always sends.
                 response.head.headerFields[.connection] = "close"
