@@ -80,6 +80,19 @@ struct SimulatorServerTests {
         }
     }
 
+    @Test func `an unknown path at the root or in WeCom gets an empty 404`() async throws {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            try await wechat.get("/cgi-bin/gettoken?corpid=corp&corpsecret=d")
+            let token = try #require(wechat.token(of: "desk"))
+
+            for target in ["/unknown", "/cgi-bin/unknown?access_token=\(token)"] {
+                let response = try await wechat.get(target)
+                #expect(response.status == 404)
+                #expect(response.body.isEmpty)
+            }
+        }
+    }
+
     @Test func `the simulator can be controlled over HTTP`() async throws {
         try await SimulatorServer.run(apps: []) { wechat in
             try await wechat.post("/simulator/apps", #"{"appid":"shop","secret":"s","classic_per_day":1}"#.utf8)

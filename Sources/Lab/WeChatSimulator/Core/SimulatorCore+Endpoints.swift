@@ -75,6 +75,9 @@ extension SimulatorCore {
 
     /// Returns the status for a request that WeChat rejects without an errcode, or nil for any other.
     private func httpError(for request: SimulatedRequest, as call: SimulatedCall) -> Int? {
+        let isAtRoot = request.path.split(separator: "/").count <= 1
+        if request.endpoint == .unknown, isAtRoot || isForWeCom(call) { return 404 }
+
         // We do not know whether WeCom rejects these too.
         let isChunkedPost = request.method == "POST" && request.headers["transfer-encoding"] != nil
         return isChunkedPost && !isForWeCom(call) ? 412 : nil
