@@ -1,4 +1,5 @@
 import Basics
+import CurlClient
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore
@@ -65,7 +66,12 @@ struct TokenCalls: Sendable {
             throw APIError(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
         }
 
-        let first = try await upstream.send(call, upload, token: credential.token)
+        var first = try await upstream.send(call, upload, token: credential.token)
+        // WeChat rejects a chunked body with 412, without executing the call.
+        if first.start.status == 412, await upload.measure() {
+            upload.rewind()
+            first = try await upstream.send(call, upload, token: credential.token)
+        }
         guard first.reply?.rejectsToken == true else { return first }
         guard let token = await tokens.replacement(for: credential, of: app, client: client, from: requester) else {
             return first

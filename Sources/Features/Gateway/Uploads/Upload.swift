@@ -25,8 +25,8 @@ final class Upload {
     /// Why the spool could not store the copy.
     private(set) var spoolWarning: Message?
 
-    /// The caller's `Content-Length`, or nil for a chunked body.
-    private let contentLength: Int?
+    /// The caller's `Content-Length`, or nil for a chunked body that has not been measured.
+    private var contentLength: Int?
     private let spool: Spool?
     /// The rest of the body, or nil once all of it has been received.
     private var source: RequestBody.AsyncIterator?
@@ -79,6 +79,20 @@ final class Upload {
     func rewind() {
         precondition(isReplayable, "an upload without a copy cannot be repeated")
         position = 0
+    }
+
+    /// Receives the rest of a chunked body, so that it can be sent again with a `Content-Length`.
+    ///
+    /// Returns false if the length was already known, or if there is no complete copy.
+    func measure() async -> Bool {
+        guard contentLength == nil else { return false }
+        while isReplayable, remainder != .nothing {
+            guard await next() != nil else { return false }
+        }
+        guard isReplayable else { return false }
+
+        contentLength = receivedBytes
+        return true
     }
 
     /// Returns the next chunk, or nil if the caller aborted the upload or the copy cannot be read.
