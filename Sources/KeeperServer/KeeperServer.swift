@@ -49,7 +49,7 @@ package struct KeeperServer: Sendable {
             recorder: recorder,
             logger: logger
         )
-        let tokens = Tokens(node: node, logger: logger)
+        let tokens = Tokens(node: node)
         callLog = CallLogService(traffic: traffic, node: node, resources: resources)
         callbacks = CallbackService(broker: broker, node: node, resources: resources, logger: logger)
 

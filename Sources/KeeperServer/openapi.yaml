@@ -1089,7 +1089,7 @@ components:
         lifetime_seconds: { type: integer }
         cause: { type: string, description: Why it was fetched. `due` is a planned renewal. }
         age_seconds: { type: integer }
-        error: { type: object, properties: { errcode: { type: integer }, summary: { type: string } } }
+        error: { type: object, properties: { code: { type: string }, errcode: { type: integer }, summary: { type: string } } }
         next_attempt_seconds: { type: integer }
         rotations_today: { type: integer }
     Names: { type: [array, "null"], items: { type: string } }

@@ -85,6 +85,6 @@ extension FuzzTarget {
          "incarnation": 2, "name": "a",
          "acceptedApps": ["wx1"], "failingChecks": ["disk"], "faults": ["wechat", "address"], "hasToken": true,
          "isDraining": false, "isReady": true, "leader": "b", "passingChecks": ["redis"], "rejectedApps": ["wx2"],
-         "unreachablePeers": ["c"], "wasFetchRejected": false, "problems": [], "tickedAt": {"nanoseconds": 6}}
+         "appCount": 1, "unreachablePeers": ["c"], "problems": [], "tickedAt": {"nanoseconds": 6}}
         """
 }

@@ -45,9 +45,12 @@ tests:
       - { series: 'wxkeeper_alarms{job="redis-rejecting",kind="redis-rejecting"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="redis-foreign-data",kind="redis-foreign-data"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_late_writes_total{job="late-write"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_epoch{job="lease-unstable",instance="a"}', values: '1x3 2 3 4 5 6x60' }
+      - { series: 'wxkeeper_terms_total{job="lease-unstable",previous_term="expired"}', values: '1x3 2 3 4 5 6x60' }
+      - { series: 'wxkeeper_terms_total{job="taking-turns",previous_term="released"}', values: '1x3 2 3 4 5 6x60' }
+      - { series: 'wxkeeper_epoch{job="taking-turns"}', values: '1x3 2 3 4 5 6x60' }
       - { series: 'wxkeeper_leases_lost_total{job="leases-lost",instance="a"}', values: '0x3 5x60' }
       - { series: 'wxkeeper_alarms{job="renewal-failing",kind="renewal-failing"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="check-failing",kind="check-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_fault{job="degraded",fault="wechat"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="peer-unreachable",kind="peer-unreachable"}', values: '_x4 1x60' }
@@ -86,6 +89,7 @@ tests:
           - { labels: '{job="call-log-failing"}', value: 1 }
           - { labels: '{job="inbox-failing"}', value: 1 }
           - { labels: '{job="renewal-failing"}', value: 1 }
+          - { labels: '{job="check-failing"}', value: 1 }
           - { labels: '{job="certificate-expiring"}', value: 1 }
           - { labels: '{job="certificate-unusable"}', value: 1 }
           - { labels: '{job="webhook-failing"}', value: 1 }
@@ -112,6 +116,7 @@ tests:
           - { labels: '{alertname="WxkeeperLeaseUnstable",job="leases-lost",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperLeaseUnstable",job="lease-unstable",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperRenewalFailing",job="renewal-failing",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperCheckFailing",job="check-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperExternalRotation",job="external-rotation",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeDegraded",job="degraded",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperPeerUnreachable",job="peer-unreachable",severity="critical"}', value: 1 }

@@ -126,9 +126,10 @@ groups:
           description: The leader fetches another. Check whether a machine froze or Redis lost data.
           runbook: docs/guides/alarms.md
 
+      # Handovers do not count, because the nodes take turns while an app is broken.
       - alert: WxkeeperLeaseUnstable
         expr: >-
-          max by (namespace, job) (changes(wxkeeper_epoch[10m])) > 3
+          sum by (namespace, job) (increase(wxkeeper_terms_total{previous_term!="released"}[10m])) > 3
           or sum by (namespace, job) (increase(wxkeeper_leases_lost_total[10m])) > 3
         labels: { severity: warning }
         annotations:
@@ -147,6 +148,15 @@ groups:
           description: >-
             The leader keeps retrying. Affected, with their errcodes (-1: no response):
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_errcode{namespace=%q,job=%q} != 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} ({{ .Value }}) {{ end }}
+          runbook: docs/guides/alarms.md
+
+      - alert: WxkeeperCheckFailing
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="check-failing"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Apps whose token cannot be checked: {{ $value }}'
+          description: If such a token is revoked, it stays in use until a client reports it. The console gives the cause.
           runbook: docs/guides/alarms.md
 
       - alert: WxkeeperExternalRotation

@@ -3,8 +3,9 @@ import Basics
 /// The state machine of one node: `handle(_:at:)` takes an event and returns the actions to perform.
 ///
 /// The node sends ticks, follows the store's changes, and routes each event to one of its parts. `Lease` decides which
-/// node leads, `CredentialPool` decides which credential goes next, and each `CredentialKeeper` decides what to do for
-/// one token or ticket. `MemberTracker` knows who is up, and `FaultDetector` whether this node should get traffic.
+/// node leads, and `Turns` when it gives way. `CredentialPool` decides which credential goes next, and each
+/// `CredentialKeeper` what to do for one token or ticket. `MemberTracker` knows who is up, and `FaultDetector` whether
+/// this node should get traffic.
 /// To learn why two nodes never overwrite each other's tokens, read `CallGuard`.
 ///
 /// There is no I/O and no clock here, so the server and the simulation run the same code. The code that sends the
@@ -15,7 +16,6 @@ package struct Node: Sendable {
 
     private var context: NodeContext
     private var lease = Lease()
-    private var handover = SecretHandover()
     private var credentials = CredentialPool()
     /// The situation that the credentials' current plans are based on.
     ///
@@ -30,9 +30,8 @@ package struct Node: Sendable {
     private var detector = FaultDetector()
     /// The apps with their own `base-url`, whose failures say nothing about this node.
     private var appsWithOwnServer: Set<AppID> = []
-    /// See `Member.wasFetchRejected`.
-    private var ineligibleUntil = Instant.origin
-    private var nextFaultHandover = Instant.origin
+    /// When this leader stops waiting for its other tokens and hands over, or nil if it has no reason to.
+    private var handoverDeadline: Instant?
 
     /// The last `StoreReply.server`, or nil before the store's first reply.
     private var server: UInt64?
@@ -70,6 +69,7 @@ package struct Node: Sendable {
         plannedFor = Situation(maxCallWindow: schedule.callWindow)
         context = NodeContext(
             schedule: schedule,
+            name: me.name,
             incarnation: me.incarnation,
             fingerprint: fingerprint,
             random: SplitMix64(seed: seed),
@@ -160,21 +160,20 @@ package struct Node: Sendable {
             reconfigure(apps, changed: changed)
         case .inventoriesCompared(let comparison):
             state.comparison = comparison
-            handover.otherSecrets = comparison.otherSecrets
         case .clockJumped(let amount):
             checkCredentials(after: ClockJump(clock: .machine, amount: amount))
         case .stepDown:
-            resign(.requested)
+            resign(.requested, to: context.turns.preferred(among: context.view.candidates))
         case .leave:
             state.me.isDraining = true
-            resign(.leaving)
+            resign(.leaving, to: nil)
         }
     }
 
     /// Updates the situation from the time, the lease and the store, and reacts to any change.
     private mutating func updateSituation() {
         let old = plannedFor
-        let leader = storeHealth.isStoreUnavailable ? leaderDuringOutage : lease.holder
+        let leader = lastLeader
         // Restart the wait for the last leader's response when the leader or the store's availability changes.
         if leader?.incarnation != old.holder || storeHealth.isStoreUnavailable != old.isStoreUnavailable {
             context.unansweredSince = nil
@@ -217,16 +216,10 @@ package struct Node: Sendable {
         return situation
     }
 
-    /// The node to rely on while this one cannot read the lease.
-    ///
-    /// See `Duty`.
-    private var leaderDuringOutage: Member? {
-        let view = context.view
-        if let named = view.leaderNamedByPeers, named.name != state.me.name { return named }
-
-        guard let holder = lease.holder, let fitness = view[holder.name]?.member.fitness else { return lease.holder }
-        let substitute = view.members.first { $0.state == .up && $0.member.fitness > fitness }
-        return substitute?.member ?? holder
+    /// The node that led last or, if this node cannot read the lease, the leader that its peers name.
+    private var lastLeader: Member? {
+        guard storeHealth.isStoreUnavailable, let named = context.view.leaderNamedByPeers else { return lease.holder }
+        return named.name == state.me.name ? lease.holder : named
     }
 
     // MARK: Members and faults
@@ -237,7 +230,6 @@ package struct Node: Sendable {
     private mutating func updateHealth() {
         let now = context.now
         detector.fillIn(&state.me, at: now)
-        state.me.wasFetchRejected = now < ineligibleUntil
         state.me.leader = now < lease.leadsUntil ? lease.holder?.name : nil
 
         let view = tracker.view(of: state.me, isStoreUnavailable: storeHealth.isStoreUnavailable, at: now)
@@ -308,23 +300,10 @@ package struct Node: Sendable {
         }
         reread(credentials.ids(of: changed))
 
-        handover.configure(apps)
         appsWithOwnServer = Set(apps.filter { $0.baseURL != nil }.map(\.id))
-        context.checkRound = Schedule.checkSpacing * apps.count
-        state.me.appsDigest = Self.digest(of: specs)
-    }
-
-    /// Computes an FNV-1a checksum (RFC 9923) with an offset basis of zero.
-    ///
-    /// It detects accidental differences, and is not cryptographic.
-    private static func digest(of specs: [CredentialSpec]) -> UInt64 {
-        var digest: UInt64 = 0
-        for spec in specs {
-            for byte in "\(spec.id) \(spec.tokenType.name) ".utf8 {
-                digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3
-            }
-        }
-        return digest
+        context.appCount = apps.count
+        state.me.appCount = apps.count
+        state.me.appsDigest = specs.map { "\($0.id) \($0.tokenType.name) " }.joined().checksum
     }
 
     // MARK: WeChat's responses
@@ -347,23 +326,17 @@ package struct Node: Sendable {
     }
 
     private mutating func handleCallOutcome(_ id: CredentialID, _ outcome: CallOutcome) {
-        recordContact(outcome.contact, for: id, blocksToken: true)
-        // Resign before responding to the callers, so that their requests go to the new leader instead of failing.
-        if case .rejected(let rejection) = outcome, rejection.reaction == .stop, !id.isTicket {
-            handOverIfSecretsDiffer(for: id.app)
-        }
-        credentials.update(id, &context) { keeper, context in keeper.handleCallOutcome(outcome, &context) }
+        recordContact(outcome.contact, for: id)
+        credentials.handleCallOutcome(outcome, of: id, &context)
     }
 
     private mutating func handleProbeOutcome(_ id: CredentialID, _ outcome: ProbeOutcome) {
-        recordContact(outcome.contact, for: id, blocksToken: credentials[id]?.dependsOnProbe == true)
+        recordContact(outcome.contact, for: id)
         credentials.update(id, &context) { keeper, context in keeper.handleProbeOutcome(outcome, &context) }
     }
 
-    /// Triggers a check if a request failed in a way that other nodes' requests might not.
-    ///
-    /// `blocksToken` says whether the token cannot be replaced without that request.
-    private mutating func recordContact(_ contact: Contact, for id: CredentialID, blocksToken: Bool) {
+    /// Triggers a health check if a request failed in a way that other nodes' requests might not.
+    private mutating func recordContact(_ contact: Contact, for id: CredentialID) {
         guard !appsWithOwnServer.contains(id.app) else { return }
         switch contact {
         case .untried, .reached:
@@ -372,50 +345,38 @@ package struct Node: Sendable {
             detector.suspectWeChat()
         case .addressRejected:
             detector.address.suspect(id.app)
-            // Allow-lists are per app. Stop moving the lease once every node has tried.
-            if blocksToken, credentials[id]?.isAddressRejectionKnown != true {
-                letAnotherNodeFetch()
-            }
         }
     }
 
     // MARK: Resigning
 
-    private mutating func letAnotherNodeFetch() {
-        ineligibleUntil = context.now + Schedule.ineligiblePeriod
-        updateHealth()
-        if context.situation.isLeader, context.view.candidates.contains(where: { $0.fitness == .fit }) {
-            resign(.cannotReachWeChat)
+    /// Hands the lease over if it is a peer's turn, or if a peer is known to lack our fault (see `Turns`).
+    private mutating func takeTurns() {
+        let now = context.now
+        let peers = context.view.candidates
+        let failures = credentials.turnFailures.values
+        context.turns.observe(leader: lease.holder, peers: peers, at: now)
+
+        let healthierPeer = context.turns.preferred(among: peers.filter(detector.shouldHandOver))
+        let successor = context.successor(after: failures) ?? healthierPeer
+        guard context.situation.isLeader, let successor, context.schedule.follows(.takeTurns) else {
+            handoverDeadline = nil
+            return
         }
+
+        let deadline = handoverDeadline ?? now + context.schedule.maxHandoverDelay
+        handoverDeadline = deadline
+        let isDone = credentials.allowsHandover && now >= lease.termStart + Schedule.minTurn
+        guard isDone || now >= deadline else { return }
+
+        context.turns.recordHandover(to: successor, after: failures, at: now)
+        resign(.cannotFetch, to: successor)
     }
 
-    private mutating func handOverIfDegraded() {
-        guard context.situation.isLeader, !state.me.faults.isEmpty, context.now >= nextFaultHandover else { return }
-        if context.view.candidates.contains(where: detector.shouldHandOver) {
-            nextFaultHandover = context.now + Schedule.handoverSpacing
-            resign(.cannotReachWeChat)
+    private mutating func resign(_ reason: Notice.Resignation, to successor: Member?) {
+        if context.situation.isLeader {
+            state.me.handover = successor.map { Member.Handover(epoch: lease.epoch, successor: $0.incarnation) }
         }
-    }
-
-    /// Hands the lease over if WeChat rejected one of our secrets earlier.
-    ///
-    /// The rejection may have happened before the other node got its new secret, or during a store outage.
-    private mutating func handOverIfAnySecretIsRejected() {
-        let rejected = handover.otherSecrets.keys.filter { credentials[CredentialID($0)]?.retry.isStopped == true }
-        for app in rejected.sorted() {
-            handOverIfSecretsDiffer(for: app)
-        }
-    }
-
-    private mutating func handOverIfSecretsDiffer(for app: AppID) {
-        guard context.situation.isLeader, !context.situation.isStoreUnavailable else { return }
-        let token = credentials[CredentialID(app)]?.current?.fingerprint
-        if handover.shouldResign(over: app, token: token, peers: context.view.candidates) {
-            resign(.secretRejected)
-        }
-    }
-
-    private mutating func resign(_ reason: Notice.Resignation) {
         lease.resign(reason, &context)
         nextTick = context.now
         updateSituation()
@@ -474,8 +435,7 @@ package struct Node: Sendable {
         tick.isLeaving = state.isDraining
         tick.cursor = reads.cursor
         tick.reads = reads.nextPage(at: now)
-        let rivals = context.view.candidates
-        lease.bid(with: &tick, peers: rivals, defers: handover.defers(to: rivals), at: now)
+        lease.bid(with: &tick, at: now)
         context.send(.tick(tick))
     }
 
@@ -539,8 +499,7 @@ package struct Node: Sendable {
         }
         updateHealth()
         if storeHealth.isStoreReachable {
-            handOverIfDegraded()
-            handOverIfAnySecretIsRejected()
+            takeTurns()
         }
 
         tickSentAt = nil

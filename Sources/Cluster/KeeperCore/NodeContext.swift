@@ -1,11 +1,13 @@
 /// What `Node` passes to its parts while they handle one event: the time, the cluster's state and a list of actions.
 struct NodeContext {
     let schedule: Schedule
+    let name: NodeName
     let incarnation: Incarnation
     let fingerprint: @Sendable (Token) -> Fingerprint
     var random: SplitMix64
     var situation: Situation
     var view: ClusterView
+    var turns = Turns()
 
     var now = Instant.origin
     /// How far the store's clock is ahead of ours.
@@ -14,8 +16,7 @@ struct NodeContext {
     var storeOffset = Duration.zero
     /// False until the store has replied to a tick.
     var knowsStoreOffset = false
-    /// The time it takes to check every app once.
-    var checkRound = Duration.zero
+    var appCount = 0
     /// The node that led last, whether or not its lease has expired, or the one that acts for it.
     ///
     /// See `Duty`.
@@ -32,6 +33,9 @@ struct NodeContext {
     /// The actions for the shell to perform after this event.
     var actions: [Action] = []
 
+    /// The time it takes to check every app once.
+    var checkRound: Duration { Schedule.checkSpacing * appCount }
+
     var hasLeader: Bool { lastLeader != nil && now < leaseEnd }
 
     /// The node that led last, unless that is this one.
@@ -46,10 +50,20 @@ struct NodeContext {
     var callDeadline: Instant { now + schedule.callTimeout }
 
     /// When a token that was checked just now is due for its next routine check.
-    var nextWatch: Instant { schedule.watch == .zero ? .never : now + max(schedule.watch, checkRound) }
+    func nextWatch(_ policy: TokenPolicy) -> Instant {
+        let interval = schedule.watch ?? policy.watchInterval
+        return interval == .zero ? .never : now + max(interval, checkRound)
+    }
 
     /// Like `nextWatch`, but with the shorter interval that an isolated node uses.
     var nextFastCheck: Instant { now + max(schedule.fastCheckInterval, checkRound) }
+
+    /// The peer whose turn it is.
+    ///
+    /// A peer with fewer apps gets none, because it would neither fetch the missing tokens nor hand back.
+    func successor(after failures: some Collection<Turns.Failure>) -> Member? {
+        turns.successor(after: failures, among: view.candidates.filter { $0.appCount >= appCount }, at: now)
+    }
 
     func storeTime(at moment: Instant) -> Instant? { knowsStoreOffset ? moment + storeOffset : nil }
 

@@ -17,10 +17,10 @@ package struct Schedule: Equatable, Sendable {
     package let callTimeout: Duration
     /// How long WeChat keeps the previous token alive (`wechat.overlap`).
     package let overlap: Duration
-    /// How often the leader checks each token (`wechat.watch`).
+    /// How often the leader checks each token (`wechat.watch`), or nil for `TokenPolicy.watchInterval`.
     ///
     /// Zero disables the routine check.
-    package let watch: Duration
+    package let watch: Duration?
 
     /// The timeout for store commands: 0.5 s, or up to 1 s with a long lease.
     package let commandTimeout: Duration
@@ -39,7 +39,7 @@ package struct Schedule: Equatable, Sendable {
         ttl: Duration = .seconds(3),
         callTimeout: Duration = .seconds(3),
         overlap: Duration = .seconds(300),
-        watch: Duration = .seconds(60)
+        watch: Duration? = nil
     ) {
         self.ttl = ttl
         self.callTimeout = callTimeout
@@ -68,12 +68,14 @@ package struct Schedule: Equatable, Sendable {
     static let maxStampAge = stampPeriod * 3
     /// A leader that resigned takes the lease back after this long if no other node has taken it.
     static let stepDownCooldown = Duration.seconds(3)
-    /// The minimum time between two handovers that a node makes because of a fault.
-    static let handoverSpacing = Duration.seconds(60)
-    /// How long a node leaves an expired lease to a peer that is more likely to get a token.
-    static let headStart = Duration.milliseconds(500)
-    /// How long a node lets other nodes take the lease first after WeChat has rejected its address in a fetch.
-    static let ineligiblePeriod = Duration.seconds(120)
+    /// How long a released lease is left to the successor that its holder has named.
+    static let headStart = Duration.seconds(1)
+    /// A turn lasts long enough for every peer to see it, and for waiting reports to arrive.
+    static let minTurn = Duration.milliseconds(700)
+    /// A leader gives up on a token after this many consecutive failed calls, at the latest.
+    static let failuresPerTurn = 3
+    /// How long it may then keep the lease to try its other tokens (8.8 s).
+    var maxHandoverDelay: Duration { callWindow + callTimeout }
 
     /// A node that has not ticked for this long counts as missing.
     package static let missingAfter = Duration.seconds(5)
@@ -155,6 +157,10 @@ package struct Schedule: Equatable, Sendable {
         .callWindow
     /// After this many failures in a row, calls that may have rotated are `repairSpacing` apart.
     static let quickRetries = 2
+    /// The longest pause for an app that has had a token, which allows two tries in a stable token's last minutes.
+    ///
+    /// WeChat sometimes returns even a "permanent" error only once.
+    static let maxRenewalPause = Duration.seconds(180)
 
     /// The delay after the given number of consecutive failed calls.
     ///
@@ -224,8 +230,8 @@ package struct Schedule: Equatable, Sendable {
 
     // MARK: Checking and repairing
 
-    /// How long a probe result is reused for further reports about the same token.
-    static let probeResultTTL = Duration.seconds(2)
+    /// The minimum time between two probes that reports cause, because probes have a quota.
+    static let probeSpacing = Duration.seconds(2)
     /// A token counts as unchecked after this many consecutive failed probes, unless a fetch can check it instead.
     static let failedProbesBeforeAlarm = 2
     /// The average time between routine checks of different apps.

@@ -55,7 +55,7 @@ struct OperateController: Sendable {
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
         node.recordForcedRefresh(of: app.id, by: client.id)
-        let result = try await tokens.refresh(app, because: .forced, for: client, from: context.requester)
+        let result = try await tokens.refresh(app, because: .forced)
         let credential = result.reading.credential
         let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
         let refreshed = Refreshed(

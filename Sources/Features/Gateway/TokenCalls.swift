@@ -39,7 +39,7 @@ struct TokenCalls: Sendable {
                 log.warn(warning)
             }
         }
-        let response = try await send(call, upload, for: app, client: caller.client, from: requester)
+        let response = try await send(call, upload, for: app, from: requester)
 
         // `confirmAccess` compares prefixes, so it misses an exact path that was replaced by a prefix during the call.
         if let client = tokens.node.directory.value.client(id: caller.client.id) {
@@ -55,7 +55,6 @@ struct TokenCalls: Sendable {
         _ call: Call,
         _ upload: Upload,
         for app: App,
-        client: Client,
         from requester: Requester
     ) async throws(APIError) -> Upstream.PartialResponse {
         let credential: Credential
@@ -73,9 +72,7 @@ struct TokenCalls: Sendable {
             first = try await upstream.send(call, upload, token: credential.token)
         }
         guard first.reply?.rejectsToken == true else { return first }
-        guard let token = await tokens.replacement(for: credential, of: app, client: client, from: requester) else {
-            return first
-        }
+        guard let token = await tokens.replacement(for: credential, of: app) else { return first }
         // The configuration may have been reloaded while we waited, so the replacement could belong to another account.
         guard let current = try? await currentCredential(of: app), current.token == token else { return first }
         guard upload.isReplayable, requester.connection.channel.isActive else { return first }

@@ -22,11 +22,11 @@ extension Tokens {
     }
 
     /// Reports that WeChat rejected a token, and returns a replacement if one is available.
-    func replacement(for rejected: Credential, of app: App, client: Client, from requester: Requester) async -> Token? {
+    func replacement(for rejected: Credential, of app: App) async -> Token? {
         if let token = token(of: app, otherThan: rejected.token) { return token }
         // This does not count against `limits.reports`, because the rejection came from WeChat and the leader coalesces
         // reports.
-        _ = try? await refresh(app, because: .report(rejected.fingerprint), for: client, from: requester)
+        _ = try? await refresh(app, because: .report(rejected.fingerprint))
         return token(of: app, otherThan: rejected.token)
     }
 

@@ -7,7 +7,7 @@ package import KeeperCore
 /// - Rotating calls never overlap, and are never made without Redis.
 /// - No rotation is lost without a mark, and nothing provisional is stored.
 /// - No node reverts to an older token, overstates a token's lifetime, or forgets which app a served token belongs to.
-/// - Every caller gets exactly one response, on time.
+/// - Every caller gets exactly one response, on time, and a report of a dead token never gets that token back.
 ///
 /// Worlds with long-lived tokens end with a `PartialFailure`, which checks where the load balancers send requests.
 package struct Trial: Sendable {
@@ -20,6 +20,8 @@ package struct Trial: Sendable {
         case harsh
         /// Like `ordinary`, but with long Redis outages, during which stable and WeCom tokens must still recover.
         case outage
+        /// No storm, but fetches that fail at some nodes only. See `FetchTrial`.
+        case fetches
     }
 
     package struct Outcome: Equatable, Sendable {
@@ -46,6 +48,22 @@ package struct Trial: Sendable {
     ///
     /// If `trace` is set, it receives a line for every fault and action. Tracing slows the run considerably.
     package func run(seed: UInt64, trace: ((String) -> Void)? = nil) -> Outcome {
+        kind == .fetches ? runFetchTrial(seed: seed, trace: trace) : runStorm(seed: seed, trace: trace)
+    }
+
+    private func runFetchTrial(seed: UInt64, trace: ((String) -> Void)?) -> Outcome {
+        let trial = FetchTrial(seed: seed, without: omittedRule)
+        let world = trial.world
+        defer { world.end() }
+
+        if let trace {
+            startTracing(world, to: trace)
+        }
+        let faults = trial.run()
+        return Outcome(violation: world.violation, faults: faults, rotations: world.weChat.rotations)
+    }
+
+    private func runStorm(seed: UInt64, trace: ((String) -> Void)?) -> Outcome {
         var random = SplitMix64(seed: seed)
         let scenario = Scenario(kind, without: omittedRule, random: &random)
         let world = World(
@@ -60,7 +78,7 @@ package struct Trial: Sendable {
             world.redis.replicaLag = world.between(0.001, 0.2)
         }
         if let trace {
-            startTracing(world, scenario, to: trace)
+            startTracing(world, to: trace)
         }
         warmUp(world, isQuiet: scenario.isQuiet)
 
@@ -69,7 +87,7 @@ package struct Trial: Sendable {
         if kind == .outage {
             // Tickets are excluded, because WeChat may invalidate one at any time and nothing watches them.
             let renewable = scenario.credentials.filter { $0.tokenType != .classic && !$0.id.isTicket }
-            world.awaitService(of: renewable.map(\.id), within: Self.recoveryLimit)
+            world.awaitService(of: renewable.map(\.id), by: world.nodes, within: Self.recoveryLimit)
             trace?("\(world.now) Redis is back")
             world.redis.isOffline = false
         }
@@ -93,9 +111,9 @@ package struct Trial: Sendable {
         world.redis.backups = []
     }
 
-    private func startTracing(_ world: World, _ scenario: Scenario, to trace: @escaping (String) -> Void) {
-        let windows = scenario.schedules.map(\.callWindow.inSeconds)
-        trace("tokens live \(scenario.lifetime) s and overlap \(world.weChat.overlap) s; W is \(windows)")
+    private func startTracing(_ world: World, to trace: @escaping (String) -> Void) {
+        let windows = world.nodes.map(\.schedule.callWindow.inSeconds)
+        trace("tokens live \(world.weChat.lifetime) s and overlap \(world.weChat.overlap) s; W is \(windows)")
         world.observer = { node, action in
             if let summary = action.summary {
                 trace("\(world.now) \(node.name) \(summary)")

@@ -112,20 +112,18 @@ package final class World {
         }
     }
 
-    /// Runs until every node serves a valid credential for each of `ids`.
+    /// Runs until each of `nodes` serves a valid credential for each of `ids`.
     ///
     /// Unlike `settle`, this does not wait for a leader.
-    func awaitService(of ids: [CredentialID], within limit: Double) {
+    func awaitService(of ids: [CredentialID], by nodes: [SimulatedNode], within limit: Double) {
         let end = now + limit
-        while violation == nil, !ids.allSatisfy(isServedByAllNodes) {
-            expect(now < end, "without Redis, the nodes did not recover within \(limit) s")
+        while violation == nil, !nodes.allSatisfy({ ids.allSatisfy($0.serves) }) {
+            expect(now < end, "the nodes did not get \(ids) within \(limit) s")
             run(for: 0.1)
         }
     }
 
     private var isSettled: Bool { nodes.count(where: \.isLeader) == 1 && nodes.allSatisfy(\.isHealthy) }
-
-    private func isServedByAllNodes(_ id: CredentialID) -> Bool { nodes.allSatisfy { $0.serves(id) } }
 
     // MARK: Randomness
 

@@ -20,7 +20,7 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
     /// It is kept apart so that it never reaches the webhook, where it could be a link or mention everyone.
     package var quote: String?
     /// What to do, starting with the first step.
-    package let advice: Localized?
+    package var advice: Localized?
     /// The impact on callers, shown after the advice.
     ///
     /// Unlike the advice, it is not inherited from a `cause`.
@@ -80,7 +80,8 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
 }
 
 extension Localized {
-    fileprivate func followed(by clause: Localized?) -> Localized {
+    /// Joins two clauses with the punctuation of each language.
+    package func followed(by clause: Localized?) -> Localized {
         guard let clause else { return self }
         return Localized(en: "\(self); \(clause)", zh: "\(self)。\(clause)")
     }

@@ -2,7 +2,8 @@ import KeeperCore
 
 /// Maps each errcode to an error kind and a retry policy.
 ///
-/// Only the codes are used, because WeChat's messages differ between endpoints.
+/// Only the codes are used, because WeChat's messages differ between endpoints. For an app that has had a token, the
+/// core shortens the long pauses to `Schedule.maxRenewalPause`.
 enum ErrorTable {
     struct Entry {
         let kind: WeChatError.Kind

@@ -116,6 +116,7 @@ package enum RemotePhrase {
 
     package static let tokenHealthy = Localized(en: "ok", zh: "正常")
     package static let tokenInDoubt = Localized(en: "in doubt", zh: "待确认")
+    package static let tokenUnchecked = Localized(en: "check failed", zh: "校验失败")
     package static let tokenFailing = Localized(en: "renewal failed", zh: "刷新失败")
     package static let tokenMissing = Localized(en: "missing", zh: "不可用")
 

@@ -60,7 +60,7 @@ extension StatusDocument {
             table.add(
                 appLabel(appid: app.appid, name: app.name),
                 app.tokenType,
-                app.tokenType == App.API.withoutToken.rawValue ? "-" : app.state.phrase.translated,
+                app.tokenType == App.API.withoutToken.rawValue ? "-" : app.statePhrase.translated,
                 timeText(seconds: app.secondsLeft),
                 timeText(seconds: app.nextAttemptSeconds)
             )
@@ -111,11 +111,12 @@ extension SecondarySecretDocument {
     }
 }
 
-extension CredentialCondition {
-    fileprivate var phrase: Localized {
-        switch self {
+extension StatusDocument.Credential {
+    fileprivate var statePhrase: Localized {
+        switch state {
         case .healthy: RemotePhrase.tokenHealthy
         case .inDoubt: RemotePhrase.tokenInDoubt
+        case .failing where lastFailure?.code == ClusterAlarm.Kind.checkFailing.rawValue: RemotePhrase.tokenUnchecked
         case .failing: RemotePhrase.tokenFailing
         case .missing: RemotePhrase.tokenMissing
         }

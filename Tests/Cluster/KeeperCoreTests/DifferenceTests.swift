@@ -33,20 +33,9 @@ import Testing
         let cluster = SimulatedCluster([.stable])
         cluster.resetSecret(updating: nil)
         #expect(cluster.reportCurrentToken(.stable) == .rejected(errcode: 40125))
-        #expect(cluster.takeovers == 0)
 
         cluster.resetSecret(updating: cluster.follower)
         #expect(cluster.time { cluster.serves(.stable) } < 3)
-    }
-
-    @Test func `handovers stop when every node has a wrong secret`() {
-        let cluster = SimulatedCluster([.stable])
-        cluster.resetSecret(updating: cluster.follower)
-        cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
-
-        cluster.run(for: 20_000)
-        #expect(cluster.takeovers == 3)
-        #expect(cluster.alarms.contains(.stopped))
     }
 
     @Test func `a successful handover can be repeated`() {
@@ -136,15 +125,8 @@ extension SimulatedCluster {
     fileprivate func resetSecret(updating updated: SimulatedNode?, to newSecret: String = "new") {
         world.weChat.revoke(.stable)
         for node in running {
-            node.hasWrongSecret = node !== updated
+            node.failingFetches[.stable] = node === updated ? nil : .rejected(Rejection(errcode: 40125, .stop))
         }
-
-        let kind = Difference.Kind.unequal(.app(CredentialID.stable.app), .secret)
-        for node in running {
-            let others = running.filter { $0.hasWrongSecret != node.hasWrongSecret }
-            let peerSecret = Fingerprint(node.hasWrongSecret ? newSecret : "old")
-            let differences = others.map { Difference($0.name, kind, theirHash: peerSecret) }
-            node.handle(.inventoriesCompared(Comparison(differences, on: node.name)))
-        }
+        updated?.inventoryDigest = Fingerprint(newSecret)
     }
 }

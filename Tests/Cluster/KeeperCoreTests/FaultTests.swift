@@ -71,21 +71,6 @@ import Testing
         #expect(cluster.takeovers == 0)
     }
 
-    @Test(arguments: [FetchFailure.timeout, .addressRejected])
-    func `an app's own server never moves the lease`(failure: FetchFailure) {
-        let cluster = SimulatedCluster([.stable])
-        var app = AppSpec(id: CredentialID.stable.app, secret: Secret(""), tokenType: .stable)
-        app.baseURL = "https://elsewhere"
-        cluster.leader.weChatFailure = failure
-        for node in cluster.running {
-            node.deliver(.configured([app]))
-        }
-
-        cluster.run(for: 300)
-
-        #expect(cluster.takeovers == 0)
-    }
-
     @Test func `a node whose address was rejected tries again when it takes the lease`() {
         let cluster = SimulatedCluster([.stable], schedules: [Schedule()])
         let node = cluster.leader

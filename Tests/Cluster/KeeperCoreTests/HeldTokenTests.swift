@@ -11,6 +11,7 @@ struct HeldTokenTests {
     private var keeper = CredentialKeeper(.stable, isAwaited: false, jitter: 0)
     private var context = NodeContext(
         schedule: Schedule(),
+        name: NodeName("a"),
         incarnation: 1,
         fingerprint: { Fingerprint($0.secret) },
         random: SplitMix64(seed: 1),

@@ -110,17 +110,6 @@ import Testing
         #expect(cluster.takeovers == 1)
     }
 
-    @Test func `handovers stop when WeChat rejects every node`() {
-        let cluster = SimulatedCluster(settles: false)
-        for node in cluster.world.nodes {
-            node.weChatFailure = .addressRejected
-        }
-
-        cluster.run(for: 2000)
-        #expect(cluster.takeovers == 3)
-        #expect(cluster.alarms.contains(.failing))
-    }
-
     @Test func `a node whose apps differ from the leader's stays ready`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower

@@ -132,7 +132,7 @@ final class SimulatedCluster {
 }
 
 /// A `RefreshResponse` with the credential and timing stripped, for easy comparison.
-enum ResponseKind: Equatable {
+enum ResponseKind: Hashable {
     case refreshed
     case stillValid
     /// The token that the node already had.

@@ -78,14 +78,41 @@ import Testing
         #expect(cluster.calls.count == 1)
     }
 
-    @Test func `reports of a valid token trigger at most one probe every two seconds`() {
-        let cluster = SimulatedCluster()
-        let end = cluster.world.now + 20
-        while cluster.world.now < end {
-            #expect(cluster.reportCurrentToken() == .stillValid)
+    @Test(arguments: tokens, [true, false])
+    func `one report is enough, even just after a check`(spec: CredentialSpec, isAtLeader: Bool) {
+        let cluster = SimulatedCluster([spec])
+        #expect(cluster.reportCurrentToken(spec.id) == .stillValid)
+        cluster.world.weChat.revoke(spec.id)
+
+        #expect(cluster.reportCurrentToken(spec.id, at: isAtLeader ? cluster.leader : nil) == .refreshed)
+    }
+
+    @Test func `force_refresh does not wait for another check`() {
+        let cluster = SimulatedCluster([.stable])
+        for _ in 1...3 {
+            #expect(cluster.refresh(.suspicion(cluster.token(.stable)), .stable) == .stillValid)
         }
-        #expect((8...10).contains(cluster.probes))
-        #expect(cluster.calls.isEmpty)
+        #expect(cluster.probes == 1)
+    }
+
+    @Test func `a stream of reports starves no caller and adds no checks`() {
+        let cluster = SimulatedCluster()
+        let report = RefreshRequest(credentialID: .classic, reason: .report(cluster.token()))
+        var responses: Set<ResponseKind> = []
+        cluster.run(for: 30, every: 0.01) {
+            cluster.world.pick(cluster.running).requestRefresh(report) { responses.insert(ResponseKind($0)) }
+        }
+
+        #expect(responses == [.stillValid])
+        #expect(cluster.probes <= 15)
+    }
+
+    @Test func `a token that is rejected in a ticket's fetch is replaced`() {
+        let cluster = SimulatedCluster([.classic, .ticket], schedules: [Schedule(watch: .zero)])
+        cluster.world.weChat.revoke(.classic)
+        cluster.runUntil { !cluster.calls.isEmpty }
+
+        #expect(cluster.time { cluster.isHealthy } < 3)
     }
 
     @Test func `a report sent to a frozen leader is retried on the new leader`() {
@@ -97,7 +124,7 @@ import Testing
         for node in cluster.running {
             node.requestRefresh(report) { responses.append(ResponseKind($0)) }
         }
-        cluster.run(for: 4.5)
+        cluster.run(for: 7)
         #expect(responses == [.stillValid, .stillValid])
     }
 
@@ -114,12 +141,46 @@ import Testing
 
     // MARK: Periodic checks
 
-    @Test(arguments: tokens)
+    @Test func `a classic token's checks stay within WeChat's daily quota`() {
+        let cluster = SimulatedCluster()
+        cluster.run(for: 3600)
+        #expect((600..<1000).contains(cluster.probes * 24))
+    }
+
+    @Test(
+        arguments: [Rejection(errcode: 45009, .pause(for: .seconds(3600))), Rejection(errcode: 40125, .stop)],
+        [70, 950]
+    )
+    func `a stable token is renewed after WeChat has rejected fetches for a while`(rejection: Rejection, length: Double)
+    {
+        let cluster = SimulatedCluster([.stable], schedules: [Schedule()])
+        cluster.run(for: 6000)
+        cluster.world.weChat.rejection = rejection
+        cluster.run(for: length)
+        cluster.world.weChat.rejection = nil
+
+        cluster.run(for: 1210 - length)
+        #expect(cluster.serves(.stable))
+    }
+
+    @Test func `a WeCom token whose lifetime is overstated is replaced without an alarm`() {
+        let cluster = SimulatedCluster([.wecom])
+        cluster.world.weChat.overstatesWeComLifetime = true
+        cluster.world.expects.trueExpiry = false
+        cluster.run(for: 7100)
+        #expect(cluster.follower.expiresIn(.wecom) < 200)
+
+        cluster.runUntil { !cluster.serves(.wecom) }
+        #expect(cluster.time { cluster.serves(.wecom) } < 61)
+        #expect(cluster.alarms == [])
+    }
+
+    @Test(arguments: [CredentialSpec.classic, .stable])
     func `an unreported dead token is replaced and raises one alarm`(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec])
         cluster.world.weChat.revoke(spec.id)
 
-        #expect(cluster.time { cluster.serves(spec.id) } < 60)
+        #expect(cluster.time { cluster.serves(spec.id) } < (spec == .classic ? 120 : 60))
         #expect(cluster.alarms == [.externalRotation])
         #expect(cluster.running.map { $0.snapshot.credentials[spec.id]?.earlyDeaths } == [1, 1, 1])
     }
@@ -134,8 +195,8 @@ import Testing
     @Test func `if WeChat rejects probes, the watch fetches instead or raises an alarm`() {
         let cluster = SimulatedCluster([.classic, .wecom])
         cluster.world.weChat.rejectsProbes = true
-        cluster.run(for: 130)
-        #expect(cluster.alarms == [.failing])
+        cluster.run(for: 250)
+        #expect(cluster.alarms == [.checkFailing])
 
         cluster.world.weChat.revoke(.wecom)
         #expect(cluster.time { cluster.serves(.wecom) } < 61)
@@ -232,7 +293,7 @@ import Testing
     @Test func `forged calls can block a repair but not hide the dead token`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.revoke(.classic)
-        cluster.run(for: 100, every: 1) {
+        cluster.run(for: 130, every: 1) {
             cluster.record?.call = OpenCall(id: Int64(cluster.world.now), window: .seconds(60))
         }
         #expect(cluster.alarms == [.noToken])
@@ -260,7 +321,7 @@ import Testing
     }
 
     @Test func `a wrong secret is retried only after a reload`() {
-        let cluster = SimulatedCluster([.stable], settles: false)
+        let cluster = SimulatedCluster([.stable], schedules: [Schedule()], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.run(for: 600)
         #expect(cluster.calls.count == 1)

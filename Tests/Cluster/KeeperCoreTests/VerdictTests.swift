@@ -10,6 +10,7 @@ import Testing
         let credential = try #require(cluster.leader.read(.classic)?.credential)
         var context = NodeContext(
             schedule: Schedule(),
+            name: NodeName("a"),
             incarnation: 1,
             fingerprint: { _ in credential.fingerprint },
             random: SplitMix64(seed: 1),

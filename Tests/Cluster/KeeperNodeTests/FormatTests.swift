@@ -12,10 +12,10 @@ import Testing
     private static let second = "[0, 1000000000000000000]"
 
     private static let failure = """
-        {"contact": "addressRejected", "isTokenDead": false,
+        {"contact": "addressRejected", "isCheck": false, "isTokenDead": false,
          "reason": {"rejected": {"_0": {"address": {"text": "10.0.0.1"}, "app": "wx1", "detail": {"text": "no"},
            "errcode": 40164, "kind": "addressRejected", "node": "a", "requestID": {"text": "r"}}}},
-         "retryAt": {"nanoseconds": 7}}
+         "retryAt": {"nanoseconds": 7}, "triedBy": ["a"]}
         """
 
     private static let credential = """
@@ -28,12 +28,13 @@ import Testing
 
     @Test func `the member format is stable`() throws {
         let member = """
-            {"acceptedApps": ["wx1"], "address": "http://a", "appsDigest": 4, "callWindow": \(Self.second),
-             "failingChecks": ["disk"], "faults": ["wechat", "address"], "hasProvisional": true, "hasToken": true,
+            {"acceptedApps": ["wx1"], "address": "http://a", "appCount": 1, "appsDigest": 4,
+             "callWindow": \(Self.second), "failingChecks": ["disk"], "faults": ["wechat", "address"],
+             "handover": {"epoch": 7, "successor": 3}, "hasProvisional": true, "hasToken": true,
              "incarnation": 2, "inventoryDigest": "dd", "isDraining": false, "isReady": true, "leader": "b",
              "name": "a", "passingChecks": ["redis"], "problems": ["c"], "rejectedApps": ["wx2"],
              "reloadedAt": {"nanoseconds": 8}, "startedAt": {"nanoseconds": 7}, "tickedAt": {"nanoseconds": 6},
-             "unreachablePeers": ["c"], "version": "0.1.0", "wasFetchRejected": false}
+             "unreachablePeers": ["c"], "version": "0.1.0"}
             """
         try expectRoundTrip(of: Member.self, member)
     }
@@ -59,7 +60,7 @@ import Testing
     }
 
     @Test(arguments: [
-        #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"report": {"_0": "ff"}}, "trace": "t"}}}"#,
+        #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"report": {"_0": "ff"}}}}}"#,
         #"{"refresh": {"_0": {"credentialID": "wx1#jsapi", "held": "ff", "reason": {"renewal": {}}}}}"#,
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"forced": {}}}}}"#,
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"lookup": {}}}}}"#,

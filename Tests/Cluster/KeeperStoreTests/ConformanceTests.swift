@@ -191,7 +191,6 @@ private struct CommandGenerator {
 
         var tick = Tick(member: choices.sender)
         tick.isLeaving = pick(true, false, false)
-        tick.takesReleased = pick(true, false)
         tick.expired = pick(nil, heartbeat, Heartbeat(), oldBeat, oldEpoch)
         tick.highestEpoch = pick(0, heartbeat.epoch + 5)
         tick.cursor = pick(nil, 0, cursor, cursor + 1)

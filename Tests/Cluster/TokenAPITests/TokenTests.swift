@@ -101,7 +101,7 @@ import WeChatAPI
     }
 
     @Test(arguments: [true, false])
-    func `a report returns the node's verdict, and is audited if it caused a refresh`(isRefreshed: Bool) async throws {
+    func `a report returns the node's verdict, and leaves logging to the fetch`(isRefreshed: Bool) async throws {
         try await TestServer.with { node in
             node.fake.stubGrant(for: "wx1", isRefreshed: isRefreshed)
 
@@ -109,8 +109,7 @@ import WeChatAPI
 
             #expect(reply["access_token"] == "token-wx1")
             #expect(reply["refreshed"] == "\(isRefreshed)")
-            let audit = node.log.lines.filter { $0.contains("audit=true") && $0.contains("client=shop") }
-            #expect(audit.count == (isRefreshed ? 1 : 0))
+            #expect(node.logLineCount(containing: "audit=true") == 0)
             #expect(node.logLineCount(containing: "token-old") == 0)
             #expect(node.logLineCount(containing: "token-wx1") == 0)
         }

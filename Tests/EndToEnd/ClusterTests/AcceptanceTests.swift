@@ -49,7 +49,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `many reports at followers cause one fetch`() async throws {
+    @Test func `one report each is enough for many callers at followers, and they cause one fetch`() async throws {
         try await withCluster {
             $0.apps = apps
             $0.watch = .zero
@@ -60,17 +60,34 @@ import WeChatSimulator
             for app in apps.map(\.id) {
                 let revoked = try await cluster.token(of: app)
                 let earlierFetches = cluster.fetches(of: app).count
+                #expect(try await leader.http.report(revoked, of: app)["still_valid"] == "true")
                 cluster.wechat.revoke(app)
 
-                // For two seconds after a fetch, the leader trusts the token more than a report.
-                try await eventually("every caller gets a valid token", every: .seconds(1)) {
-                    let responses = try await (0..<30).concurrentMap { number in
-                        try await followers[number % 2].http.report(revoked, of: app)
-                    }
-                    return responses.allSatisfy { cluster.wechat.isAlive($0["access_token"] ?? "") }
+                let responses = try await (0..<30).concurrentMap { number in
+                    try await followers[number % 2].http.report(revoked, of: app)
                 }
+                #expect(responses.allSatisfy { cluster.wechat.isAlive($0["access_token"] ?? "") })
                 #expect(cluster.fetches(of: app).dropFirst(earlierFetches).map(\.node) == [leader.name])
             }
+        }
+    }
+
+    @Test(arguments: [SimulatedFault.Kind.status(502), .resetBefore, .error(-1), .hang])
+    func `a follower gets the tokens if only the leader's fetches fail`(failure: SimulatedFault.Kind) async throws {
+        try await withCluster {
+            $0.apps = apps
+        } do: { cluster in
+            let leader = try await cluster.leader()
+            cluster.wechat.arm(SimulatedFault(failure, endpoint: .token, node: leader.name))
+            cluster.wechat.arm(SimulatedFault(failure, endpoint: .stableToken, node: leader.name))
+
+            try await apps.map(\.id).concurrentMap { app in
+                let revoked = try await cluster.token(of: app)
+                cluster.wechat.revoke(app)
+                try await leader.http.report(revoked, of: app)
+                try await cluster.token(of: app, after: revoked)
+            }
+            #expect(cluster.terms == 2)
         }
     }
 

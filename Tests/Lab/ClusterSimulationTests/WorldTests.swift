@@ -15,7 +15,7 @@ import Testing
         #expect(rotations > 600, "too few rotations to exercise the invariants")
     }
 
-    @Test(arguments: Rule.allCases.filter { $0 != .deferToBetterPeers })
+    @Test(arguments: Rule.allCases.filter { $0 != .deferToBetterPeers && $0 != .takeTurns })
     func `calls overlap if any one rule is disabled`(rule: Rule) {
         let trial = Trial(.ordinary, without: rule)
         let findsOverlap = (UInt64(1)...5000).contains { seed in
@@ -31,6 +31,11 @@ import Testing
             trial.run(seed: seed).violation?.text.hasSuffix("behind the readyOnly balancer") == true
         }
         #expect(findsFailure)
+    }
+
+    @Test func `tokens are lost if the nodes do not take turns`() {
+        let trial = Trial(.fetches, without: .takeTurns)
+        #expect((UInt64(1)...20).contains { trial.run(seed: $0).violation != nil })
     }
 
     @Test func `the same seed always produces the same trace`() {

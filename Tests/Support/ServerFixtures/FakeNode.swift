@@ -179,7 +179,8 @@ final class FakeNode: NodeAPI {
 
         let id = request.credentialID
         guard case .token(let old) = read(id) else { return .unknownApp }
-        let isRefreshed = request.reason == .forced || request.reason == .report(old.credential.fingerprint)
+        let current = old.credential.fingerprint
+        let isRefreshed = [.forced, .report(current), .suspicion(current)].contains(request.reason)
         if isRefreshed {
             setToken(old.credential.token.secret + "-new", of: id.description)
         }

@@ -1,6 +1,6 @@
 /// What a call reveals about this node's connectivity to WeChat.
 ///
-/// This is used to decide whether another node should try instead.
+/// This is used to decide which health check to run.
 ///
 /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum Contact: String, Codable, Sendable {
@@ -12,7 +12,4 @@ package enum Contact: String, Codable, Sendable {
     case failed
     /// This node's IP address is not on the account's allow-list.
     case addressRejected
-
-    /// Whether this is a failure that other nodes might not have.
-    var mayBeLocal: Bool { self == .failed || self == .addressRejected }
 }

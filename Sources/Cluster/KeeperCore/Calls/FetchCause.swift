@@ -23,6 +23,9 @@ package enum FetchCause: String, Codable, Sendable, CaseIterable {
     /// Nodes may disagree after a store outage, so we ask WeChat for the newest credential.
     case reconcile
 
+    /// Whether we could do without the fetch.
+    var isOptional: Bool { self == .watch || self == .forced }
+
     /// Whether the fetch replaces a token that is dead or in doubt.
     ///
     /// `RotationLimiter` limits these fetches.

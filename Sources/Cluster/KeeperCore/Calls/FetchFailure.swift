@@ -51,6 +51,10 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
     ///
     /// The time is on the store's clock, so that other nodes can interpret it.
     package var retryAt: Instant?
+    /// Whether it was a probe that failed, and not a fetch.
+    package var isCheck = false
+    /// The nodes that have failed to fetch this token since it was last fetched, in the order of their turns.
+    package var triedBy: [NodeName] = []
 
     package init(_ reason: Reason, contact: Contact = .untried) {
         self.reason = reason
@@ -69,6 +73,15 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
     }
 
     package var errcode: Int? { weChatError?.errcode }
+
+    /// Whether another node might succeed, which is so unless the cause is the store or one of WeChat's quotas.
+    var mayBeLocal: Bool {
+        switch reason {
+        case .rejected(let error): error.kind != .quotaExhausted && error.kind != .rateLimited
+        case .unexpectedResponse, .proxyRejected, .unreachable, .tlsFailed, .noResponse: true
+        case .lateAnnouncement, .notReplicated, .waitDenied, .needsStore, .otherAccount, .appRemoved: false
+        }
+    }
 
     /// Adds the node's name to the failure if WeChat rejected its IP address.
     ///

@@ -12,11 +12,14 @@ package enum ProbeOutcome: Hashable, Sendable {
 
     /// Why the probe failed, or nil if it gave a definite answer.
     var failure: FetchFailure? {
-        switch self {
-        case .alive, .dead: nil
-        case .rejected(let rejection): rejection.failure
-        case .inconclusive(let failure): failure
-        }
+        var failure: FetchFailure? =
+            switch self {
+            case .alive, .dead: nil
+            case .rejected(let rejection): rejection.failure
+            case .inconclusive(let failure): failure
+            }
+        failure?.isCheck = true
+        return failure
     }
 
     var contact: Contact {

@@ -4,9 +4,12 @@
 struct CredentialPool {
     /// The configured credentials, sorted.
     private(set) var ids: [CredentialID] = []
+    /// The tokens that this node has given up on, if it leads.
+    private(set) var turnFailures: [CredentialID: Turns.Failure] = [:]
 
     private var entries: [CredentialID: Entry] = [:]
     private var busyCount = 0
+    private var delayingHandover: Set<CredentialID> = []
     /// When each credential's next step is due.
     private var steps = TimerQueue()
     /// When each credential's waiting callers next need attention, for a timeout or a retry.
@@ -23,6 +26,9 @@ struct CredentialPool {
     var isIdle: Bool {
         busyCount == 0 && !entries.values.contains { $0.isConfigured && $0.keeper.replication.pendingClose != nil }
     }
+
+    /// See `CredentialKeeper.delaysHandover`.
+    var allowsHandover: Bool { delayingHandover.isEmpty }
 
     var hasProvisional: Bool { entries.values.contains { $0.isConfigured && $0.keeper.isProvisional } }
 
@@ -65,7 +71,7 @@ struct CredentialPool {
         ids = specs.map(\.id)
         entries.reserveCapacity(specs.count)
         for spec in specs where changed?.contains(spec.id.app) != false {
-            upsert(spec, isStarting: isStarting, &context)
+            upsert(spec, isStarting: isStarting)
         }
 
         let removed = Set(entries.keys).subtracting(ids).sorted()
@@ -75,10 +81,12 @@ struct CredentialPool {
         return removed
     }
 
-    private mutating func upsert(_ spec: CredentialSpec, isStarting: Bool, _ context: inout NodeContext) {
+    private mutating func upsert(_ spec: CredentialSpec, isStarting: Bool) {
         if entries[spec.id] == nil {
             let isAwaited = isStarting && !spec.id.isTicket
-            let keeper = CredentialKeeper(spec, isAwaited: isAwaited, jitter: context.random.nextUnit())
+            // All nodes draw the same jitter, so that they agree on when a token is due.
+            var random = SplitMix64(seed: spec.id.description.checksum)
+            let keeper = CredentialKeeper(spec, isAwaited: isAwaited, jitter: random.nextUnit())
             entries[spec.id] = Entry(keeper: keeper)
         } else {
             entries[spec.id]?.isConfigured = true
@@ -90,6 +98,8 @@ struct CredentialPool {
         guard var entry = entries.removeValue(forKey: id) else { return }
         steps.remove(id)
         waiterTimers.remove(id)
+        turnFailures[id] = nil
+        delayingHandover.remove(id)
         entry.waiters.respondToAll(.unknownApp, &context)
         context.actions.append(.unpublish(id))
 
@@ -125,6 +135,18 @@ struct CredentialPool {
         settle(id, &context)
     }
 
+    /// Passes the outcome to its keeper, and reports the app's token if WeChat rejected it in a ticket's fetch.
+    mutating func handleCallOutcome(_ outcome: CallOutcome, of id: CredentialID, _ context: inout NodeContext) {
+        update(id, &context) { keeper, context in keeper.handleCallOutcome(outcome, &context) }
+
+        guard let parent = id.parent, case .rejected(let rejection) = outcome else { return }
+        // A ticket that keeps failing must not use up the quota for checks.
+        guard let ticket = self[id], ticket.retry.failureCount <= Schedule.quickRetries else { return }
+        if rejection.failure.weChatError?.kind == .tokenRejected {
+            update(parent, &context) { keeper, _ in keeper.watch.recordOwnReport() }
+        }
+    }
+
     /// Handles a record that a tick has read.
     mutating func read(_ reading: RecordReading, of id: CredentialID, _ context: inout NodeContext) {
         let hasChanged = entries[id]?.keeper.read(reading, context) == true
@@ -142,6 +164,9 @@ struct CredentialPool {
             return
         }
 
+        if request.reason.needsCheck {
+            entries[id]?.keeper.reportArrived(isForwarded: isForwarded, context)
+        }
         entries[id]?.waiters.add(waiter, request, isForwarded: isForwarded, &context)
         settle(id, &context)
     }
@@ -162,7 +187,7 @@ struct CredentialPool {
     /// Schedules a check of these tokens, spread out so that WeChat does not get all the calls at once.
     mutating func check(_ ids: [CredentialID], _ context: NodeContext) {
         for (position, id) in ids.enumerated() {
-            entries[id]?.keeper.check(at: context.now + Schedule.checkSpacing * position, context.schedule)
+            entries[id]?.keeper.check(at: context.now + Schedule.checkSpacing * position, context)
         }
     }
 
@@ -204,7 +229,17 @@ struct CredentialPool {
         let entry = entries.values[index]
         setTimers(for: entry, context)
         if !id.isTicket {
+            recordTurn(of: entry.keeper, context)
             forward(entry.keeper.tokenForTickets, toTicketsOf: id.app, &context)
+        }
+    }
+
+    private mutating func recordTurn(of keeper: CredentialKeeper, _ context: NodeContext) {
+        turnFailures[keeper.id] = context.situation.isLeader ? keeper.turnFailure(context) : nil
+        if keeper.delaysHandover(context) {
+            delayingHandover.insert(keeper.id)
+        } else {
+            delayingHandover.remove(keeper.id)
         }
     }
 

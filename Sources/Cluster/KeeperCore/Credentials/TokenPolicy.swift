@@ -31,12 +31,18 @@ struct TokenPolicy {
     var fetchRotates = false
     var renewal: Renewal
     var watchMethod: WatchMethod
+    /// The default for `wechat.watch`.
+    var watchInterval = Duration.seconds(60)
     /// Whether `expires_in` is the real remaining lifetime.
     ///
     /// For a ticket, WeChat says 7200 s regardless of its age.
     var reportsActualLifetime = true
     /// Whether a new token is available only after the old one has expired.
     var hasGapAtExpiry = false
+    /// Whether a token can end before its `expires_in` without any other program being involved.
+    ///
+    /// WeCom documents that, and reportedly says 7200 s whatever the token's age.
+    var mayEndEarly = false
     /// Whether fetches are exempt from the IP allow-list that applies to probes and all other calls.
     var canFetchFromAnyAddress = false
 }
@@ -45,7 +51,8 @@ extension TokenType {
     var policy: TokenPolicy {
         switch self {
         case .classic:
-            TokenPolicy(fetchRotates: true, renewal: .atHalfLife, watchMethod: .probe)
+            // WeChat reportedly allows only 1000 probes a day.
+            TokenPolicy(fetchRotates: true, renewal: .atHalfLife, watchMethod: .probe, watchInterval: .seconds(120))
         case .stable:
             TokenPolicy(renewal: .inLastMinutes, watchMethod: .fetch)
         case .wecom:
@@ -53,6 +60,7 @@ extension TokenType {
                 renewal: .inLastMinutes,
                 watchMethod: .probeWithFetchFallback,
                 hasGapAtExpiry: true,
+                mayEndEarly: true,
                 canFetchFromAnyAddress: true
             )
         case .ticket:

@@ -11,8 +11,6 @@ package struct Comparison: Equatable, Sendable {
     package private(set) var alarms: [ClusterAlarm] = []
     /// The alarms for each peer that differs.
     package private(set) var alarmsByPeer: [NodeName: [ClusterAlarm]] = [:]
-    /// For each app, the peers that have a different AppSecret, with the hash of that secret.
-    private(set) var otherSecrets: [AppID: [NodeName: Fingerprint]] = [:]
     /// How each app differs on each peer.
     ///
     /// Unlike the alarms, this lists all apps.
@@ -42,10 +40,6 @@ package struct Comparison: Equatable, Sendable {
         }
         guard case .app(let app) = difference.kind.item else { return }
         appDifferences[difference.peer, default: [:]][app] = difference.kind
-
-        if case .unequal(_, .secret) = difference.kind {
-            otherSecrets[app, default: [:]][difference.peer] = difference.theirHash
-        }
     }
 
     /// Creates one alarm per distinct difference, listing every peer that has it.

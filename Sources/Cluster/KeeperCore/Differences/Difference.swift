@@ -13,13 +13,10 @@ package struct Difference: Hashable, Sendable {
 
     package var peer: NodeName
     package var kind: Kind
-    /// For `unequal`, the other node's hash of that aspect.
-    var theirHash: Fingerprint?
 
-    package init(_ peer: NodeName, _ kind: Kind, theirHash: Fingerprint? = nil) {
+    package init(_ peer: NodeName, _ kind: Kind) {
         self.peer = peer
         self.kind = kind
-        self.theirHash = theirHash
     }
 }
 

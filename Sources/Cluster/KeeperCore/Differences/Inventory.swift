@@ -51,7 +51,7 @@ package struct Inventory: Equatable, Codable, Sendable {
             guard let ourHashes = items[item] else { return Difference(peer, .onlyThere(item)) }
             guard let theirHashes = theirs.items[item] else { return Difference(peer, .onlyHere(item)) }
             let aspect = Aspect.allCases.first { ourHashes[$0] != theirHashes[$0] }
-            return aspect.map { Difference(peer, .unequal(item, $0), theirHash: theirHashes[$0]) }
+            return aspect.map { Difference(peer, .unequal(item, $0)) }
         }
     }
 }

@@ -40,8 +40,7 @@ package enum Notice: Hashable, Sendable {
         case leaving
         /// An operator asked it to step down.
         case requested
-        case cannotReachWeChat
-        case secretRejected
+        case cannotFetch
     }
 
     package struct FailedFetch: Hashable, Sendable {

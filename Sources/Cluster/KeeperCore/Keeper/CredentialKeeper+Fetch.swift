@@ -140,7 +140,7 @@ extension CredentialKeeper {
         reaction: Rejection.Reaction?,
         _ context: inout NodeContext
     ) {
-        let backoff = retry.backOff(after: failure, reaction: reaction, jitter: jitter, context)
+        let backoff = backOff(after: failure, of: fetch, reaction: reaction, context)
         reportFailure(of: fetch, backoff, mayHaveRotated: false, &context)
         if let callID = fetch.callID {
             close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)
@@ -158,7 +158,11 @@ extension CredentialKeeper {
         if liveness.hasUnstoredCall {
             watch.scheduleCheckAfterLostResponse(at: context.now)
         }
-        let backoff = retry.backOff(after: failure, reaction: nil, jitter: jitter, context)
+        let backoff = backOff(after: failure, of: fetch, reaction: nil, context)
+        // If an earlier call's outcome is unknown too, let the next node try. Turns must not multiply such calls.
+        if let doubtSince = liveness.doubtSince, doubtSince < fetch.startedAt {
+            retry.endTurn()
+        }
         reportFailure(of: fetch, backoff, mayHaveRotated: true, &context)
         limiter.count(fetch.cause, at: context.now)
 
@@ -169,6 +173,20 @@ extension CredentialKeeper {
         if !isSuperseded {
             liveness.recordUnstoredCall(from: fetch.startedAt, to: callEnd)
         }
+    }
+
+    private mutating func backOff(
+        after failure: FetchFailure,
+        of fetch: Fetch,
+        reaction: Rejection.Reaction?,
+        _ context: NodeContext
+    ) -> Retry.Backoff {
+        var pause = retry.nextPause(after: failure, reaction: reaction, jitter: jitter, context.schedule)
+        // Only an administrator's denial is certain to last.
+        if ownCredential != nil, failure.weChatError?.kind != .approvalDenied {
+            pause = min(pause, Schedule.maxRenewalPause)
+        }
+        return retry.backOff(for: pause, after: failure, reaction: reaction, cause: fetch.cause, context)
     }
 
     private func reportFailure(
@@ -192,7 +210,7 @@ extension CredentialKeeper {
 
     private mutating func handleResult(_ new: Credential, from fetch: Fetch, _ context: inout NodeContext) {
         retry.reset()
-        watch.fetchSucceeded(context)
+        watch.fetchSucceeded(policy, context)
         if let lastJumpAt = lostTime?.lastJumpAt, fetch.startedAt >= lastJumpAt {
             lostTime = nil
         }
@@ -200,7 +218,7 @@ extension CredentialKeeper {
         if let old = current, old.token == new.token {
             if liveness.isDead {
                 liveness.revive()
-                watch.cacheProbeResult(failure: nil, at: context.now)
+                watch.cacheProbeResult(failure: nil, startedAt: fetch.startedAt, at: context.now)
             }
             if shouldStore(new, sameValueAs: old, from: fetch, at: context.now) {
                 adoptAndStore(new, from: fetch, &context)
@@ -289,6 +307,12 @@ extension CredentialKeeper {
         guard let old = current, old.account == new.account else { return new }
         if old.token == token {
             new.earlier = old.earlier
+            // WeCom may or may not have extended the token. Keep polling until it has outlived its previous expiry,
+            // but leave half of the grace period to publish an extension.
+            let claimsExtension = policy.mayEndEarly && new.lifetime >= old.lifetime
+            if claimsExtension, context.now < old.expiresAt + Schedule.weComGrace / 2 {
+                new.expiresAt = min(new.expiresAt, old.expiresAt)
+            }
             return new
         }
 
@@ -297,7 +321,7 @@ extension CredentialKeeper {
             // The routine check returned a different token. Another program must have replaced the old one, unless it
             // may have been about to expire anyway, or our own cluster may have replaced it.
             let isEarly = old.expiresAt - context.now > context.schedule.overlap + Schedule.clockTolerance
-            let isUnexpected = !liveness.isInDoubt && new.outranks(old) && lostTime == nil
+            let isUnexpected = !liveness.isInDoubt && new.outranks(old) && lostTime == nil && !policy.mayEndEarly
             new.cause = isEarly && isUnexpected ? .diedEarly : .due
         }
         return new

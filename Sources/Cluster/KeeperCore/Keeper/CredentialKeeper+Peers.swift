@@ -19,13 +19,32 @@ extension CredentialKeeper {
         activity = .asking(forward(request, to: leader, &context))
     }
 
-    /// Asks a peer for its credential.
+    /// Asks a peer for its credential, and passes on to all peers a report that this node could not resolve.
     ///
     /// The keeper does not wait for the response. Otherwise, requests to a dead peer would count towards
     /// `Schedule.maxConcurrentSteps` and hold up renewals.
     mutating func lookUp(at peer: Member, _ context: inout NodeContext) {
         forward(RefreshRequest(credentialID: id, reason: .lookup), to: peer, &context)
         polling.lookupWasSent(at: context.now)
+
+        let isUnresolved = needsPeers(context) && (liveness.isDead || watch.hasUncheckedReport)
+        let havePeersNoticedOutage = context.now >= context.outageStart + Schedule.responseWait
+        guard let current, isUnresolved, havePeersNoticedOutage, polling.takeReportToShare() else { return }
+        for target in context.view.lookupTargets {
+            forward(RefreshRequest(credentialID: id, reason: .report(current.fingerprint)), to: target, &context)
+        }
+    }
+
+    /// Prepares to handle a report without the store.
+    ///
+    /// Only a client's report is ever passed on, or the nodes would keep each other checking.
+    mutating func reportArrived(isForwarded: Bool, _ context: NodeContext) {
+        if !isForwarded {
+            polling.recordReportToShare()
+        } else if context.situation.isStoreUnavailable, duty(context) == .ask {
+            // The peer would not turn to us if it could rely on the last leader.
+            polling.markLeaderUnableToFetch(until: context.now + Schedule.maxRefreshWait)
+        }
     }
 
     /// Whether this node would have to stand in if the last leader did not respond.
@@ -54,8 +73,13 @@ extension CredentialKeeper {
             if shouldAdopt(theirs, inResponseTo: forward.request) {
                 adopt(theirs, context)
             }
+            if grant.isStillValid, watch.hasUncheckedReport, theirs.token == current?.token {
+                watch.cacheProbeResult(failure: nil, startedAt: forward.sentAt, at: context.now)
+            }
         }
-        if replacesRecord {
+        // The leader's error may arrive just after we have stopped waiting for it.
+        let isLateError = response.isUnableToFetch && duty(context) == .standIn
+        if replacesRecord || isLateError {
             applyLeaderResponse(response, to: forward.request, context)
         }
     }
@@ -91,7 +115,7 @@ extension CredentialKeeper {
             polling.markLeaderUnableToFetch(until: context.now + Schedule.responseWait)
         case .unreachable(_, let retryAfter) where response.isUnableToFetch,
             .rejected(_, let retryAfter) where response.isUnableToFetch:
-            polling.markLeaderUnableToFetch(until: context.now + max(retryAfter, Schedule.responseWait))
+            polling.markLeaderUnableToFetch(until: context.now + max(retryAfter, Schedule.maxRefreshWait))
         case .rejected(let failure, _), .unreachable(let failure, _):
             // A report can also fail because WeChat rejects the probe, so only the response to a renewal shows the
             // state of the token.
@@ -112,7 +136,7 @@ extension CredentialKeeper {
         retry.adoptLeaderFailure(failure)
         liveness.adoptLeaderStatus(isDead: failure?.isTokenDead == true)
         isAwaited = false
-        watch.leaderResponded(context)
+        watch.leaderResponded(policy, context)
 
         // A token that has merely expired on its way here is about to be renewed.
         let mayTakeLong = failure != nil || liveness.isInDoubt

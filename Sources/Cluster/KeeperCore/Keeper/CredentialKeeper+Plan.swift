@@ -156,7 +156,7 @@ extension CredentialKeeper {
 
         // A forced refresh ignores the back-off, because the operator may have just fixed the cause of the error.
         if cause != .forced {
-            time = max(time, retry.notBefore)
+            time = max(time, cause.isOptional ? retry.notBefore : retry.neededNotBefore)
 
             // Every call whose response is lost may use up quota, no matter which node made it.
             let hasRepeatedLostResponses = liveness.hasUnstoredCall && retry.failureCount > Schedule.quickRetries
@@ -229,8 +229,7 @@ extension CredentialKeeper {
             // Ask even if the token seems fine, because a leader that still has the store may have replaced it.
             return usableCredential(at: context.now) == nil ? Schedule.lookupPause : context.schedule.fastCheckInterval
         }
-        let cannotFetch = duty(context) == .standIn && retry.lastFailure?.contact.mayBeLocal == true
-        return cannotFetch ? Schedule.lookupPause : nil
+        return needsPeers(context) ? Schedule.lookupPause : nil
     }
 
     // MARK: Checking
@@ -239,8 +238,8 @@ extension CredentialKeeper {
         guard policy.watchMethod != .unwatched, usableCredential(at: context.now) != nil else { return }
 
         if duty(context).callsWeChat {
-            if demand.hasReport {
-                plan.consider(.probe, at: context.now)
+            if isReported {
+                plan.consider(.probe, at: watch.cachedResult?.until ?? context.now)
             }
             plan.consider(.probe, at: watch.nextExtraCheck)
             if policy.fetchRotates, let checkAt = lostTime?.checkAt {
@@ -259,9 +258,8 @@ extension CredentialKeeper {
             if context.situation.isIsolated {
                 plan.consider(.probe, at: watch.nextExtraCheck)
             }
-            if context.situation.isStoreUnavailable, demand.hasReport {
-                let lastResultExpiry = watch.lastProbeEnd.map { $0 + Schedule.probeResultTTL }
-                plan.consider(.probe, at: lastResultExpiry ?? context.now)
+            if context.situation.isStoreUnavailable, isReported {
+                plan.consider(.probe, at: watch.cachedResult?.until ?? context.now)
             }
         }
     }

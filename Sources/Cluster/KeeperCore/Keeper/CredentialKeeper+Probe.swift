@@ -11,15 +11,10 @@ extension CredentialKeeper {
     /// Whether probes keep failing, and there is no other way to check the token.
     var isUncheckable: Bool { policy.watchMethod == .probe && watch.failedProbes >= Schedule.failedProbesBeforeAlarm }
 
-    /// Whether to let another node try when WeChat rejects a probe because of our IP address.
-    ///
-    /// That is not worth it if only a routine check is affected, or if this node can still fetch a new token.
-    var dependsOnProbe: Bool { demand.hasReport && !policy.canFetchFromAnyAddress }
-
-    /// Schedules an extra check at `time` or soon after.
-    mutating func check(at time: Instant, _ schedule: Schedule) {
-        watch.requestExtraCheck(at: time, schedule)
-        retry.retryRejectedAddress(at: time)
+    /// Starts afresh after a takeover or a change, with an extra check at `time` or soon after.
+    mutating func check(at time: Instant, _ context: NodeContext) {
+        watch.requestExtraCheck(at: time, context.schedule)
+        retry.beginTurn(isNeeded: isNeeded(context), at: context.now)
     }
 
     /// Schedules a check at `time`, because the credential may have expired unnoticed.
@@ -35,22 +30,22 @@ extension CredentialKeeper {
 
     mutating func probe(_ context: inout NodeContext) {
         guard let current else { return }
-        activity = .probing(current.fingerprint, isReported: demand.hasReport)
+        activity = .probing(current.fingerprint, startedAt: context.now, isReported: isReported)
         context.actions.append(.probe(Action.Probe(of: id, current, deadline: context.callDeadline)))
     }
 
     mutating func handleProbeOutcome(_ outcome: ProbeOutcome, _ context: inout NodeContext) {
-        guard case .probing(let fingerprint, let isReported) = activity else { return }
+        guard case .probing(let fingerprint, let startedAt, let isReported) = activity else { return }
         activity = .idle
         // The token may have been replaced during the probe.
         guard let current, current.fingerprint == fingerprint else { return }
 
         let usesFastChecks = context.situation.isIsolated && policy.fetchRotates
-        watch.probeEnded(outcome, usesFastChecks: usesFastChecks, context)
+        watch.probeEnded(outcome, usesFastChecks: usesFastChecks, policy, context)
         if case .dead = outcome {
             watch.clearCachedResult()
         } else if isReported {
-            watch.cacheProbeResult(failure: outcome.failure, at: context.now)
+            watch.cacheProbeResult(failure: outcome.failure, startedAt: startedAt, at: context.now)
         }
 
         switch outcome {
@@ -68,6 +63,8 @@ extension CredentialKeeper {
             // Trust the caller's report here too, because a fetch may succeed even though probes cannot.
             if isReported, policy.canFetchFromAnyAddress, failure.contact == .addressRejected {
                 liveness.recordExpectedDeath()
+            } else if isReported, failure.mayBeLocal {
+                watch.recordUncheckedReport()
             }
         }
 
@@ -94,12 +91,12 @@ extension CredentialKeeper {
         // Without the store, a node cannot know whether another one has replaced the token.
         let hasSeenAllCalls = duty(context) == .lead && !credential.isProvisional
         let mayHaveExpiredInPause = lostTime?.explainsDeath(at: context.now) == true
-        let hasExpired = credential.expiresAt <= context.now || mayHaveExpiredInPause
+        let mayHaveExpired = credential.expiresAt <= context.now || mayHaveExpiredInPause || policy.mayEndEarly
 
         if liveness.isInDoubt {
             liveness.recordExpectedDeath()
             context.note(.foundDead(id))
-        } else if hasExpired || !hasSeenAllCalls {
+        } else if mayHaveExpired || !hasSeenAllCalls {
             liveness.recordExpectedDeath()
         } else {
             liveness.recordEarlyDeath(at: context.now)

@@ -29,15 +29,25 @@ extension CredentialKeeper {
         }
 
         switch request.reason {
-        case .report(let reported): return responseToReport(of: reported, since: since, context)
-        case .forced: return responseToForcedRefresh(since: since, context)
-        case .renewal: return responseToRenewal(held: request.held, since: since, context)
-        case .lookup: return responseToLookup(since: since, context)
+        case .report(let reported), .suspicion(let reported):
+            let response = responseToReport(request.reason, of: reported, since: since, context)
+            if response?.isUnableToFetch == true, expectsHelp(with: request, since: since, context) { return nil }
+            return response
+        case .forced:
+            return responseToForcedRefresh(since: since, context)
+        case .renewal:
+            return responseToRenewal(held: request.held, since: since, context)
+        case .lookup:
+            return responseToLookup(since: since, context)
         }
     }
 
-    private func responseToReport(of reported: Fingerprint, since: Instant, _ context: NodeContext) -> RefreshResponse?
-    {
+    private func responseToReport(
+        _ reason: RefreshRequest.Reason,
+        of reported: Fingerprint,
+        since: Instant,
+        _ context: NodeContext
+    ) -> RefreshResponse? {
         let now = context.now
         let usable = usableCredential(at: now)
 
@@ -54,6 +64,7 @@ extension CredentialKeeper {
         // The caller has reported our current token. Only a recent probe can tell whether it is really dead.
         guard let cached = watch.cachedResult, now < cached.until else { return nil }
         if let failure = cached.failure { return .unreachable(failure, retryAfter: cached.until - now) }
+        if reason.isReport, cached.startedAt < since { return nil }
         return grant(since: since, isStillValid: true, context)
     }
 

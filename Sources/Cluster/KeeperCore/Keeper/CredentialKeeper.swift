@@ -10,6 +10,7 @@
 /// | `+Fetch` | How does a call get from its announcement to the store? |
 /// | `+Record` | What do we read from the store's record, and what do we write to it? |
 /// | `+Probe` | Is the token dead? |
+/// | `+Turn` | Should another node try? |
 /// | `+Peers` | What do we get from other nodes while the record is unusable? |
 /// | `+Responses` | Which response do waiting callers get? |
 struct CredentialKeeper {
@@ -82,12 +83,7 @@ struct CredentialKeeper {
     /// Whether the token is dead, and only a rotating call can replace it.
     var needsRotation: Bool { policy.fetchRotates && liveness.isDead }
 
-    /// Whether both the record and our own last call show that WeChat rejects the node's IP address.
-    var isAddressRejectionKnown: Bool {
-        let inRecord = replication.stored?.lastFailure?.contact == .addressRejected
-        let inOurLastCall = retry.backoff?.failure.contact == .addressRejected
-        return inRecord && inOurLastCall
-    }
+    var isReported: Bool { demand.hasReport || watch.hasOwnReport }
 
     // MARK: Accessing the credential
 
@@ -110,9 +106,9 @@ struct CredentialKeeper {
         liveness.isInDoubt ? nil : usableCredential(at: now)
     }
 
-    /// The token for fetching this app's tickets, or nil if the current token no longer matches the configuration.
+    /// The token for fetching this app's tickets, or nil if it is dead or no longer matches the configuration.
     var tokenForTickets: Token? {
-        guard let current, current.matches(spec) else { return nil }
+        guard let current, current.matches(spec), !liveness.isDead else { return nil }
         return current.token
     }
 
@@ -140,7 +136,7 @@ struct CredentialKeeper {
                 limiter.count(new.cause, at: context.now)
             }
             liveness.tokenWasReplaced(by: new)
-            watch.tokenWasReplaced(context)
+            watch.tokenWasReplaced(policy, context)
             retry.reset()
             lostTime = nil
             adoptedAt = context.now

@@ -4,8 +4,8 @@
 /// safe without the store. During a store outage, the most recent leader (the *last leader*) keeps fetching them,
 /// and the other nodes ask it for the results.
 ///
-/// If a peer still reaches the store, the leader that it names counts as the last leader. Otherwise, if the last leader
-/// cannot get tokens from WeChat, the first node by name that can takes its place.
+/// If a peer still reaches the store, the leader that it names counts as the last leader. If the last leader fails,
+/// the other nodes try for themselves, and it asks them in turn.
 ///
 /// A credential that is fetched this way is *provisional*. It has no version, because versions come from the store's
 /// clock. It is therefore never written to the store, and no record can outrank it. It is replaced only by a result

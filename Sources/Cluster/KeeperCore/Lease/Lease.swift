@@ -1,7 +1,7 @@
 /// Elects the leader, using the same algorithm as client-go's `leaderelection`.
 ///
 /// The holder increments a counter on every tick. A node that has seen the same heartbeat for `ttl` on its own clock
-/// takes the lease with a compare-and-set.
+/// takes the lease with a compare-and-set. A released lease is taken in the same way, but without that wait.
 ///
 /// The lease only avoids duplicate work, and safety does not depend on it. Two nodes may both believe that they lead,
 /// and `CallGuard` still keeps their calls from overlapping.
@@ -23,28 +23,23 @@ struct Lease {
 
     private var isMine = false
     private var heartbeat = Heartbeat.missing
+    private var isReleased = false
+    /// Like `holder`, but kept after a release.
+    private var lastHolder: Member?
     /// After resigning, this node does not try to take the lease until this time.
     private var cooldownEnd = Instant.origin
 
     func isLeader(at now: Instant) -> Bool { isMine && now < leadsUntil }
 
     /// Fills in the tick's conditions for acquiring the lease.
-    ///
-    /// The node leaves a released lease to other nodes if `defers` is true or one of them is fitter. It still takes an
-    /// expired one, but gives a fitter node a head start.
-    func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
+    func bid(with tick: inout Tick, at now: Instant) {
         guard now >= cooldownEnd, admission.mayLead else { return }
         tick.highestEpoch = epoch
-
-        // The last holder is no rival, because a lease is free only after its holder has resigned or died.
-        let hasFitterRival = peers.contains { $0.name != holder?.name && $0.fitness > tick.member.fitness }
-        let delay = hasFitterRival ? Schedule.headStart : .zero
-        tick.takesReleased = !hasFitterRival && !defers
 
         // If the lease key disappears, its holder takes it back, so that eviction in Redis does not change the leader.
         if isMine || !hasSeenTerm {
             tick.expired = .missing
-        } else if now >= acquirableAt + delay {
+        } else if now >= acquirableAt {
             tick.expired = heartbeat
         }
     }
@@ -52,6 +47,7 @@ struct Lease {
     /// Updates the lease from the store's reply to a tick.
     /// - Returns: whether this node has begun a new term.
     mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) -> Bool {
+        defer { lastHolder = reply.holder ?? lastHolder }
         admission.observe(reply, at: context.now)
         guard reply.holder?.incarnation == context.incarnation else {
             follow(reply, &context)
@@ -71,8 +67,7 @@ struct Lease {
             termStart = context.now
             // Do not report a takeover if we only recreated our own lease after its key disappeared.
             if !isLeader(at: context.now) {
-                let previousEnd = endOfPreviousTerm(in: reply, at: sentAt)
-                context.note(.tookLease(reply.heartbeat.epoch, from: holder?.name, previousEnd))
+                context.note(.tookLease(reply.heartbeat.epoch, from: lastHolder?.name, endOfPreviousTerm(in: reply)))
             }
         }
 
@@ -109,7 +104,23 @@ struct Lease {
 
         // If the lease key has disappeared, a follower keeps following the holder, which is about to take it back.
         if heartbeat == .missing, !wasMine { return }
+        if isReleased {
+            observeRelease(in: reply, context)
+        }
         assumeLeader(reply.holder)
+    }
+
+    /// Makes the lease available at once, unless its holder has named another successor.
+    private mutating func observeRelease(in reply: StoreReply, _ context: NodeContext) {
+        let successor = reply.members.compactMap(\.member.handover).first { $0.epoch == heartbeat.epoch }?.successor
+        let isForUs = successor == context.incarnation
+        let delay = isForUs || successor == nil ? .zero : Schedule.headStart
+        acquirableAt = min(acquirableAt, context.now + delay)
+
+        let isLeaving = cooldownEnd == .never
+        if isForUs, !isLeaving {
+            cooldownEnd = context.now
+        }
     }
 
     /// Treats `leader` as the lease holder until the lease expires.
@@ -140,15 +151,16 @@ struct Lease {
 
     private var hasSeenTerm: Bool { epoch != 0 }
 
-    private func endOfPreviousTerm(in reply: StoreReply, at takeover: Instant) -> Notice.TermEnd {
+    private func endOfPreviousTerm(in reply: StoreReply) -> Notice.TermEnd {
         guard hasSeenTerm else { return .unknown }
-        let previous = reply.members.first { $0.member.incarnation == holder?.incarnation }
+        let previous = reply.members.first { $0.member.incarnation == lastHolder?.incarnation }
         if previous?.hasCrashed == true { return .crashed }
-        return takeover >= acquirableAt ? .expired : .released
+        return isReleased ? .released : .expired
     }
 
     /// Restarts the lease's expiry timer if the heartbeat shows that its holder is alive.
     private mutating func observeHeartbeat(of reply: StoreReply, _ context: NodeContext) {
+        isReleased = !reply.isHeld && reply.heartbeat != .missing
         guard reply.heartbeat != heartbeat else { return }
         heartbeat = reply.heartbeat
 

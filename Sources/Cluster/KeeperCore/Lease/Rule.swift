@@ -9,4 +9,6 @@ package enum Rule: String, CaseIterable, Sendable {
 
     /// A degraded node leaves the load balancer, as explained in `FaultDetector`.
     case deferToBetterPeers = "defer-to-better-peers"
+    /// A leader that cannot get a token hands over, as explained in `Turns`.
+    case takeTurns = "take-turns"
 }

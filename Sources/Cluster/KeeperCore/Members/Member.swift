@@ -18,6 +18,7 @@ package struct Member: Hashable, Codable, Sendable {
     /// Other nodes use it to tell whether this one fetches everything they need. `inventoryDigest` is not suitable for
     /// that, because it also covers clients, secrets and other settings.
     package var appsDigest: UInt64 = 0
+    var appCount = 0
     /// `Inventory.digest`, set by the shell.
     package var inventoryDigest: Fingerprint?
     /// Set by the shell, and nil on a single node.
@@ -32,6 +33,8 @@ package struct Member: Hashable, Codable, Sendable {
     ///
     /// It is coarse so that one encrypted value can be reused for many ticks.
     var tickedAt = Instant.origin
+    /// Whom it last handed the lease to.
+    var handover: Handover?
 
     // The node's health.
     package var isDraining = false
@@ -52,8 +55,6 @@ package struct Member: Hashable, Codable, Sendable {
     /// See `AddressChecks`.
     var acceptedApps: [AppID] = []
     package var rejectedApps: [AppID] = []
-    /// True for a while after WeChat rejected its address in a fetch.
-    var wasFetchRejected = false
     /// The peers that send heartbeats, but do not respond to it.
     package var unreachablePeers: [NodeName] = []
 
@@ -77,15 +78,10 @@ package struct Member: Hashable, Codable, Sendable {
 }
 
 extension Member {
-    /// How likely a node is to get a token from WeChat, from worst to best.
-    enum Fitness: Comparable {
-        case unreachable, notAllowed, recentlyRejected, fit
-    }
-
-    var fitness: Fitness {
-        if faults.contains(.wechat) { return .unreachable }
-        if faults.contains(.address) { return .notAllowed }
-        return wasFetchRejected ? .recentlyRejected : .fit
+    /// Names the node that should lead after the term `epoch`.
+    struct Handover: Hashable, Codable {
+        var epoch: Epoch
+        var successor: Incarnation
     }
 
     /// Whether its last tick succeeded.

@@ -7,6 +7,10 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
     package enum Reason: Hashable, Codable, Sendable {
         /// A caller reports that WeChat rejected this token.
         case report(Fingerprint)
+        /// An SDK has sent `force_refresh` while this token was current.
+        ///
+        /// Some always do, so unlike a report, this is also answered by a check that ended just before.
+        case suspicion(Fingerprint)
         /// An operator wants a new token even if the current one works.
         case forced
         /// A node cannot get the credential from the store, so it asks the last leader.
@@ -20,6 +24,13 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
             guard case .report = self else { return false }
             return true
         }
+
+        var needsCheck: Bool {
+            switch self {
+            case .report, .suspicion: true
+            case .forced, .renewal, .lookup: false
+            }
+        }
     }
 
     /// The credential to refresh.
@@ -27,8 +38,6 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
     /// This can be a ticket only in requests between nodes.
     package var credentialID: CredentialID
     package var reason: Reason
-    /// The request ID in the audit log.
-    package var trace: String?
     /// The fingerprint of the credential that the sending node serves, or nil for a classic token.
     ///
     /// Provisional credentials have no versions to compare, so this is what keeps a node from going back to an older
@@ -39,7 +48,7 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
 
 extension RefreshRequest {
     /// A request for an app's access token.
-    package init(app: AppID, reason: Reason, trace: String? = nil) {
-        self.init(credentialID: CredentialID(app), reason: reason, trace: trace)
+    package init(app: AppID, reason: Reason) {
+        self.init(credentialID: CredentialID(app), reason: reason)
     }
 }

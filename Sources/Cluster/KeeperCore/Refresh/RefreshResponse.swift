@@ -37,15 +37,18 @@ package enum RefreshResponse: Hashable, Codable, Sendable {
         package var isStillValid: Bool
     }
 
+    var isStillValid: Bool {
+        guard case .token(let grant) = self else { return false }
+        return grant.isStillValid
+    }
+
     /// Whether there is no point in retrying, even with another leader.
     var isFinal: Bool { self != .noLeader && self != .timedOut && self != .nothingToOffer }
 
     /// Whether the responding node failed for a reason that might not affect other nodes.
-    ///
-    /// Of WeChat's errors, only a rejected address counts. Other nodes would get the rest too, and only use up quota.
     var isUnableToFetch: Bool {
         switch self {
-        case .unreachable(let failure, _), .rejected(let failure, _): failure.contact.mayBeLocal
+        case .unreachable(let failure, _), .rejected(let failure, _): failure.mayBeLocal
         case .unknownApp, .lacksParentToken: true
         case .token, .tooSoon, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: false
         }

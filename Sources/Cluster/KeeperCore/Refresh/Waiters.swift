@@ -1,11 +1,13 @@
 /// The callers that are waiting for an app's new token.
 ///
 /// Callers with identical requests share one `RequestGroup`, which is forwarded to the leader once and gets one
-/// response.
+/// response. The exception is a report that came too late for a check, which waits for the next one.
 struct Waiters {
     private struct Caller {
         var id: WaiterID
-        var deadline: Instant
+        var arrivedAt: Instant
+
+        var deadline: Instant { arrivedAt + Schedule.maxRefreshWait }
     }
 
     /// The delay before retrying a leader that gave no final response.
@@ -45,7 +47,7 @@ struct Waiters {
     /// What the callers need `keeper` to do.
     func demand(on keeper: CredentialKeeper) -> CredentialKeeper.Demand {
         CredentialKeeper.Demand(
-            hasReport: groups.contains { $0.request.reason.isReport },
+            hasReport: groups.contains { $0.request.reason.needsCheck },
             hasForcedRefresh: groups.contains { $0.request.reason == .forced },
             needsReconciling: groups.contains { keeper.mayBeBehind($0.request, since: $0.since) }
         )
@@ -57,7 +59,7 @@ struct Waiters {
             return
         }
 
-        let caller = Caller(id: id, deadline: context.now + Schedule.maxRefreshWait)
+        let caller = Caller(id: id, arrivedAt: context.now)
         if let index = groups.firstIndex(where: { $0.isSame(as: request, isForwarded: isForwarded) }) {
             groups[index].callers.append(caller)
         } else if groups.count < Schedule.maxRequestGroups {
@@ -74,7 +76,7 @@ struct Waiters {
         for index in groups.indices.reversed() {
             let request = groups[index].request
             if let response = keeper.response(to: request, since: groups[index].since, context) {
-                close(index, with: response, &context)
+                close(index, with: response, checkedAt: keeper.watch.cachedResult?.startedAt, &context)
                 continue
             }
 
@@ -105,7 +107,7 @@ struct Waiters {
     mutating func handleResponse(to forward: Forward, _ response: RefreshResponse?, _ context: inout NodeContext) {
         guard let index = groups.firstIndex(where: { $0.forward == forward }) else { return }
         if let response, response.isFinal {
-            close(index, with: response, &context)
+            close(index, with: response, checkedAt: forward.sentAt, &context)
         } else {
             groups[index].forward = nil
             groups[index].pause = Pause(leader: forward.node.incarnation, end: context.now + Schedule.retryPause)
@@ -134,10 +136,28 @@ struct Waiters {
         groups[index].forward = keeper.forward(groups[index].request, to: leader, &context)
     }
 
-    private mutating func close(_ index: Int, with response: RefreshResponse, _ context: inout NodeContext) {
-        let group = groups.remove(at: index)
-        for caller in group.callers {
+    /// Responds to a group's callers.
+    ///
+    /// A token that was valid at `checkedAt` may have died since, so reports that arrived later keep waiting.
+    private mutating func close(
+        _ index: Int,
+        with response: RefreshResponse,
+        checkedAt: Instant? = nil,
+        _ context: inout NodeContext
+    ) {
+        var group = groups.remove(at: index)
+        var late: [Caller] = []
+        if let checkedAt, response.isStillValid, group.request.reason.isReport {
+            late = group.callers.filter { $0.arrivedAt > checkedAt }
+        }
+        for caller in group.callers.dropLast(late.count) {
             context.respond(to: caller.id, with: response)
         }
+
+        guard let first = late.first else { return }
+        group.callers = late
+        group.since = first.arrivedAt
+        group.forward = nil
+        groups.insert(group, at: index)
     }
 }

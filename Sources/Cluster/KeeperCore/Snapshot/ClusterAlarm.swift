@@ -50,6 +50,7 @@ package enum ClusterAlarm: Hashable, Sendable {
         case addressRejected = "address-rejected"
         case externalRotation = "external-rotation"
         case failing = "renewal-failing"
+        case checkFailing = "check-failing"
     }
 
     package var kind: Kind {
@@ -66,7 +67,7 @@ package enum ClusterAlarm: Hashable, Sendable {
         case .noToken: .noToken
         case .classicExpiring: .classicExpiring
         case .stopped: .stopped
-        case .failing: .failing
+        case .failing(_, let failure): failure.isCheck ? .checkFailing : .failing
         case .addressRejected: .addressRejected
         case .externalRotation: .externalRotation
         }
@@ -92,11 +93,13 @@ package enum ClusterAlarm: Hashable, Sendable {
         }
     }
 
-    /// Returns a copy with the failure replaced.
+    /// Returns a copy with the failure's reason replaced.
     ///
     /// Alarms that do not carry a failure are returned unchanged.
-    package func replacingFailure(with failure: FetchFailure) -> ClusterAlarm {
-        switch self {
+    package func replacingReason(with reason: FetchFailure.Reason) -> ClusterAlarm {
+        guard var failure else { return self }
+        failure.reason = reason
+        return switch self {
         case .noToken(let id, _): .noToken(id, failure)
         case .stopped(let id, _): .stopped(id, failure)
         case .failing(let id, _): .failing(id, failure)

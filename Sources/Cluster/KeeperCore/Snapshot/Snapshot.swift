@@ -197,7 +197,7 @@ package struct Snapshot: Sendable {
 
     /// The alarms that this node should raise.
     ///
-    /// See `NodeState.reportsOnApps` for which node reports on apps. If one alarm suppresses another
+    /// See `NodeState.reports` for which node reports on apps. If one alarm suppresses another
     /// here, it must also list it in `Alarm.hiddenSubjects`.
     package func alarms(at now: Instant) -> [ClusterAlarm] {
         guard !node.isDraining else { return [] }
@@ -216,14 +216,16 @@ package struct Snapshot: Sendable {
         if let duplicate = node.duplicateName, now < duplicate.until {
             alarms.append(.duplicateNodeName(address: duplicate.address))
         }
-        if node.reportsOnApps(at: now) {
-            alarms += clusterAlarms(at: now)
-        }
+        alarms += appAlarms(at: now).filter { node.reports($0, at: now) }
         return alarms + differencesFromLeader
     }
 
-    /// The alarms about apps, whether or not this node leads.
-    package func clusterAlarms(at now: Instant) -> [ClusterAlarm] {
+    /// The alarms about apps that another node should raise.
+    package func unownedAlarms(at now: Instant) -> [ClusterAlarm] {
+        appAlarms(at: now).filter { !node.reports($0, at: now) }
+    }
+
+    private func appAlarms(at now: Instant) -> [ClusterAlarm] {
         var alarmsByID: [CredentialID: [ClusterAlarm]] = [:]
         for (id, state) in credentials {
             // A ticket cannot be fetched without its app's token, and one alarm is enough for both.

@@ -150,7 +150,7 @@ package struct MemoryStore: Sendable {
         if lease.holder?.incarnation == tick.member.incarnation {
             lease.heartbeat.beat += 1
             lease.holder = tick.member
-        } else if mayTakeLease(tick) {
+        } else if lease.heartbeat == tick.expired {
             // Using the clock keeps epochs increasing even if the store and all nodes have lost the last one.
             let previousEpoch = max(lease.heartbeat.epoch, tick.highestEpoch, Epoch(time.sinceOrigin.wholeSeconds))
             lease.heartbeat = Heartbeat(epoch: previousEpoch + 1, beat: 1)
@@ -161,12 +161,6 @@ package struct MemoryStore: Sendable {
         let reply = reply(to: tick, at: time)
         register(tick, at: time)
         return Outcome(reply: reply, hasChanged: hasHolderChanged)
-    }
-
-    private func mayTakeLease(_ tick: Tick) -> Bool {
-        let isReleased = lease.holder == nil && lease.heartbeat.epoch != 0
-        let isExpired = lease.heartbeat == tick.expired
-        return isExpired || (isReleased && tick.takesReleased)
     }
 
     private mutating func release(heldBy node: NodeName, at time: Instant) -> Outcome {

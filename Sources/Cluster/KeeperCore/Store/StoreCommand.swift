@@ -119,9 +119,7 @@ package struct Tick: Equatable, Sendable {
     package var member: Member
     /// Whether the sender is shutting down and should be removed from the list of nodes.
     package var isLeaving = false
-    /// Whether the sender should take the lease if it has been released.
-    package var takesReleased = false
-    /// The sender takes the lease if it still shows this heartbeat.
+    /// The sender takes the lease if it still shows this heartbeat, which has expired or was released.
     package var expired: Heartbeat?
     /// The highest epoch that the sender has seen, in case the store has lost it.
     package var highestEpoch: Epoch = 0

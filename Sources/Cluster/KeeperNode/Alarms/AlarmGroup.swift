@@ -34,7 +34,7 @@ struct AlarmGroup {
         let first = alarms[0]
         guard alarms.count > 1, var error = first.failure?.weChatError else { return first }
         error.app = nil
-        return first.replacingFailure(with: FetchFailure(rejectedWith: error))
+        return first.replacingReason(with: .rejected(error))
     }
 
     /// Divides alarms into groups.

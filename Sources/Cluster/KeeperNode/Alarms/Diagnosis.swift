@@ -52,9 +52,10 @@ package struct Diagnosis: Sendable {
         return alarms.filter { !$0.isConsoleOnly }.sortedBySeverity
     }
 
-    /// The alarms that the leader has to send, if this node is a follower.
+    /// The alarms that another node has to send.
     var unownedAlarms: [Alarm] {
-        reportsOnApps ? [] : snapshot.clusterAlarms(at: now).described + posted.shared.filter { !$0.isConsoleOnly }
+        let shared = reportsOnApps ? [] : posted.shared.filter { !$0.isConsoleOnly }
+        return snapshot.unownedAlarms(at: now).described + shared
     }
 
     private var reportsOnApps: Bool { snapshot.node.reportsOnApps(at: now) }
@@ -81,10 +82,7 @@ package struct Diagnosis: Sendable {
     }
 
     private func allCoreAlarms(_ status: NodeStatus) -> [ClusterAlarm] {
-        var alarms = addressRejections + status.alarms
-        if !reportsOnApps {
-            alarms += snapshot.clusterAlarms(at: now)
-        }
+        var alarms = addressRejections + status.alarms + snapshot.unownedAlarms(at: now)
 
         // A node raises an alarm only if it differs from the leader, but its console compares it with every other node.
         alarms.removeAll { [.notReady, .appsDiffer, .clientsDiffer].contains($0.kind) }
@@ -92,7 +90,7 @@ package struct Diagnosis: Sendable {
 
         // The alarm about a missing token already says why the call failed.
         let idsWithoutToken = Set(alarms.filter { $0.kind == .noToken }.map(\.credentialID))
-        alarms.removeAll { $0.topic == .failing && idsWithoutToken.contains($0.credentialID) }
+        alarms.removeAll { [.failing, .checkFailing].contains($0.topic) && idsWithoutToken.contains($0.credentialID) }
         return alarms
     }
 
@@ -124,7 +122,7 @@ extension ClusterAlarm {
     /// The history has it.
     fileprivate var withoutCallDetails: ClusterAlarm {
         if case .unreachable = failure?.reason {
-            return replacingFailure(with: FetchFailure(.unreachable(detail: nil)))
+            return replacingReason(with: .unreachable(detail: nil))
         }
         return self
     }

@@ -71,7 +71,7 @@ extension ClusterAlarm {
                 )
             )
         case .noToken(let app, let failure):
-            .noToken(app, cause: failure?.message)
+            .noToken(app, cause: failure?.messageWithTurns)
         case .classicExpiring(_, let timeLeft):
             Message(
                 code: "classic-expiring",
@@ -93,12 +93,30 @@ extension ClusterAlarm {
                 )
             )
         case .stopped(let app, let failure), .failing(let app, let failure):
-            .renewalFailed(app, cause: failure.message)
+            failure.isCheck ? failure.message : .renewalFailed(app, cause: failure.messageWithTurns)
         case .addressRejected(_, let failure):
             failure.message
         case .externalRotation(_, let isSingleNode):
             isSingleNode ? .externalRotationOnSingleNode : .externalRotation
         }
+    }
+}
+
+extension FetchFailure {
+    /// The message, which also names the nodes that have tried if there are several.
+    fileprivate var messageWithTurns: Message {
+        guard triedBy.count > 1 else { return message }
+        let stepDown = Localized(
+            en: "if you fix only one node, run `wxkeeper step-down` until it leads",
+            zh: "如果只修复了一个节点，请反复执行 `wxkeeper step-down`，直到该节点成为 leader"
+        )
+        var extended = message
+        extended.summary = Localized(
+            en: "\(message) (nodes \(list: triedBy.sorted()) have tried)",
+            zh: "\(message)（节点 \(list: triedBy.sorted()) 均已尝试）"
+        )
+        extended.advice = message.advice?.followed(by: stepDown) ?? stepDown
+        return extended
     }
 }
 

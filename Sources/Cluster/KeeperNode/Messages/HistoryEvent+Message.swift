@@ -145,13 +145,8 @@ extension Notice.Resignation {
             Message.shuttingDown.summary
         case .requested:
             Localized(en: "requested by an operator", zh: "手动切换 leader")
-        case .cannotReachWeChat:
-            Localized(en: "the node cannot reach WeChat, or its IP address was rejected", zh: "该节点调用微信接口失败")
-        case .secretRejected:
-            Localized(
-                en: "WeChat rejected the node's AppSecret, and another node has a different one",
-                zh: "该节点的 AppSecret 被微信拒绝，而其他节点配置的 AppSecret 不同"
-            )
+        case .cannotFetch:
+            Localized(en: "the node's calls to WeChat failed, so another will try", zh: "该节点调用微信失败，改由其他节点尝试")
         }
     }
 }

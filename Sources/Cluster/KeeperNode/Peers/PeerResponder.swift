@@ -56,10 +56,7 @@ package final class PeerResponder: Sendable {
     private func reply(to operation: PeerRequest.Operation) async -> PeerRequest.Reply {
         switch operation {
         case .refresh(let request):
-            logger.debug(
-                "forwarded refresh",
-                metadata: ["app.id": "\(request.credentialID)", "request": "\(request.trace ?? "")"]
-            )
+            logger.debug("forwarded refresh", metadata: ["app.id": "\(request.credentialID)"])
             return .response(await node.refresh(request, isForwarded: true))
         case .inventory:
             return .inventory(node.inventory)

@@ -95,13 +95,12 @@ end
 
 -- Returns the resulting lease. A new epoch is at least the Unix time in seconds, so that epochs keep increasing after
 -- Redis is emptied.
-local function renewOrTakeLease(me, takesReleased, expiredEpoch, expiredBeat, highestEpoch)
+local function renewOrTakeLease(me, expiredEpoch, expiredBeat, highestEpoch)
   local lease = readLease()
-  local isReleased = lease.holder == '' and lease.epoch ~= 0
   local isExpired = lease.epoch == expiredEpoch and lease.beat == expiredBeat
   if lease.holder == me.holder then
     me.epoch, me.beat = lease.epoch, lease.beat + 1
-  elseif (isReleased and takesReleased) or isExpired then
+  elseif isExpired then
     me.epoch, me.beat = math.max(lease.epoch, highestEpoch, math.floor(now / 1000)) + 1, 1
   else
     return lease
@@ -194,11 +193,10 @@ end
 
 local scripts = {}
 
-function scripts.tick(incarnation, node, address, encryptedHolder, encryptedMember, isLeaving, takesReleased,
+function scripts.tick(incarnation, node, address, encryptedHolder, encryptedMember, isLeaving,
                       expiredEpoch, expiredBeat, highestEpoch, cursor, pageSize)
   local me = { holder = incarnation, node = node, address = address, member = encryptedHolder }
-  local lease =
-    renewOrTakeLease(me, takesReleased == '1', tonumber(expiredEpoch), tonumber(expiredBeat), counter(highestEpoch))
+  local lease = renewOrTakeLease(me, tonumber(expiredEpoch), tonumber(expiredBeat), counter(highestEpoch))
   local nodes = readNodes()
   if isLeaving == '1' then
     redis.call('HDEL', nodesKey, node)

@@ -107,12 +107,6 @@ extension Message {
 
     // MARK: Refreshes
 
-    package static let refreshedForClient = Message(
-        code: "refreshed-for-client",
-        severity: .info,
-        summary: Localized(en: "refreshed the token at a client's request", zh: "已按客户端请求刷新 access_token")
-    )
-
     package static func refreshTooSoon(wait: Duration) -> Message {
         Message(
             code: "refresh-too-soon",

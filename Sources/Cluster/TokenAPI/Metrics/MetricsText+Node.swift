@@ -39,7 +39,7 @@ extension MetricsText {
         for alarm in alarms {
             counts[alarm.kind, default: 0] += 1
         }
-        add("alarms", "Active alarms. Only the leader reports app alarms.", by: "kind", counts)
+        add("alarms", "Active alarms. Only one node reports each app alarm.", by: "kind", counts)
     }
 
     /// Adds a summary of the credentials for each token type.

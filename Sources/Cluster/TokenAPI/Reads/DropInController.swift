@@ -73,7 +73,7 @@ struct DropInController: Sendable {
 
     /// `POST /cgi-bin/stable_token`.
     ///
-    /// `force_refresh` is treated as a report that the current token is invalid. It is never passed on to WeChat.
+    /// `force_refresh` makes the leader check the current token. It is never passed on to WeChat.
     func stableToken(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let read = try await ReadRequest(request, to: "/cgi-bin/stable_token", context: context)
         let (parameters, isForced) = try stableTokenParameters(of: read)
@@ -83,12 +83,7 @@ struct DropInController: Sendable {
             try login.client.require(.refresh)
             try limiter.admit(login.client, .reports)
             let current = try tokens.reading(of: login.app).credential.fingerprint
-            _ = try await tokens.refresh(
-                login.app,
-                because: .report(current),
-                for: login.client,
-                from: context.requester
-            )
+            _ = try await tokens.refresh(login.app, because: .suspicion(current))
         }
         return Response(try grant(login))
     }

@@ -33,8 +33,7 @@ struct TokenController: Sendable {
         let token = Token(try body.require("access_token", maxBytes: Self.maxReportedTokenBytes))
         try limiter.admit(client, .reports)
 
-        let reason = RefreshRequest.Reason.report(token.fingerprint)
-        let result = try await tokens.refresh(app, because: reason, for: client, from: context.requester)
+        let result = try await tokens.refresh(app, because: .report(token.fingerprint))
         return Response(response(with: result.reading, as: "access_token", of: app, after: result))
     }
 

@@ -5,7 +5,6 @@ package import KeeperConfiguration
 package import KeeperCore
 package import KeeperNode
 import Localization
-package import Logging
 import WeChatAPI
 
 /// Gives handlers access to the node's tokens and tickets, and turns every failure into an `APIError`.
@@ -19,11 +18,9 @@ package final class Tokens: Sendable {
     }
 
     package let node: any NodeAPI
-    private let logger: Logger
 
-    package init(node: any NodeAPI, logger: Logger) {
+    package init(node: any NodeAPI) {
         self.node = node
-        self.logger = logger
     }
 
     /// Returns the app's token or ticket.
@@ -48,28 +45,10 @@ package final class Tokens: Sendable {
     }
 
     /// Asks the leader for a new token, and waits up to `Schedule.maxRefreshWait`.
-    package func refresh(
-        _ app: App,
-        because reason: RefreshRequest.Reason,
-        for client: Client,
-        from requester: Requester
-    ) async throws(APIError) -> RefreshResult {
+    package func refresh(_ app: App, because reason: RefreshRequest.Reason) async throws(APIError) -> RefreshResult {
         try app.requireToken()
-        let trace = Crypto.randomBytes(8).hex
-        switch await node.refresh(RefreshRequest(app: app.id, reason: reason, trace: trace), isForwarded: false) {
+        switch await node.refresh(RefreshRequest(app: app.id, reason: reason), isForwarded: false) {
         case .token(let grant):
-            if grant.isRefreshed {
-                let metadata: Logger.Metadata = [
-                    "audit": .stringConvertible(true),
-                    "client": "\(client.id)",
-                    "address": "\(requester.address)",
-                    "app.id": "\(app.id)",
-                    "app.name": "\(app.name)",
-                    "request": "\(trace)",
-                    "token.fingerprint": "\(grant.credential.fingerprint)",
-                ]
-                logger.log(.refreshedForClient, metadata: metadata)
-            }
             return RefreshResult(
                 reading: try reading(of: app),
                 wasRefreshed: grant.isRefreshed,

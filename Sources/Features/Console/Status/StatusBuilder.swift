@@ -157,7 +157,7 @@ struct StatusBuilder {
 
     private func credential(from credential: CredentialStatus) -> StatusDocument.Credential {
         let lastFailure = credential.lastFailure.map {
-            StatusDocument.Cause(errcode: $0.errcode, summary: $0.message.text(in: language))
+            StatusDocument.Cause(code: $0.message.code, errcode: $0.errcode, summary: $0.message.text(in: language))
         }
         let app = directory.app(id: credential.id.app.rawValue)
         return StatusDocument.Credential(

@@ -151,6 +151,7 @@ package struct StatusDocument: Codable, Sendable {
     }
 
     package struct Cause: Codable, Sendable {
+        package var code: String
         package var errcode: Int?
         package var summary: String
     }

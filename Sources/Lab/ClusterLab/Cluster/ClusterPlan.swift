@@ -24,8 +24,8 @@ package struct ClusterPlan: Sendable {
     package var clients: [String] = []
     /// The value of `cluster.lease.ttl`.
     package var leaseTTL = Duration.seconds(3)
-    /// The value of `wechat.watch`.
-    package var watch = Duration.seconds(60)
+    /// The value of `wechat.watch`, or nil for the default.
+    package var watch: Duration?
 
     /// The key for the `lab` client, which can read, refresh, log in, observe and operate.
     package let key = Crypto.randomBytes(20).hex
@@ -163,7 +163,7 @@ extension ClusterPlan {
               base-url: \(addresses.wechatURL)
               timeout: 3s
               overlap: \(overlap.text)
-              watch: \(watch.text)
+              \(watch.map { "watch: \($0.text)" } ?? "")
               \(wechatCA)
             apps:
             \(yamlList(apps.map(\.yaml)))

@@ -2,14 +2,21 @@ import KeeperCore
 
 // Invariant checks that compare what a node serves with WeChat's actual state.
 extension SimulatedNode {
+    /// Whether the request reports a token that WeChat rejects.
+    func namesDeadToken(_ request: RefreshRequest) -> Bool {
+        guard case .report(let fingerprint) = request.reason else { return false }
+        return !world.weChat.accepts(Token(fingerprint.rawValue), at: world.now)
+    }
+
     /// Checks that a response is correct and on time.
     ///
     /// `deadline` is in true time, and is extended if the process is frozen.
-    func check(_ response: RefreshResponse, to request: RefreshRequest, deadline: Double) {
+    func check(_ response: RefreshResponse, to request: RefreshRequest, isTrueReport: Bool, deadline: Double) {
         world.expect(world.now < max(deadline, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
 
         if case .token(let grant) = response, request.reason == .report(grant.credential.fingerprint) {
             world.expect(grant.isStillValid, "\(name) returned a reported token without checking it")
+            world.expect(!isTrueReport, "\(name) called a token valid that was dead before the report")
         }
     }
 

@@ -24,7 +24,12 @@ final class SimulatedNode {
     var dropsRepliesUntil = 0.0
     /// The error that keeps the node's calls from reaching WeChat, if any.
     var weChatFailure: FetchFailure?
-    var hasWrongSecret = false
+    /// Failures that affect only one token, before the request reaches WeChat.
+    var failingFetches: [CredentialID: CallOutcome] = [:]
+    var failingChecks: [CredentialID: FetchFailure] = [:]
+    var failsConnectivityCheck = false
+    /// See `Member.inventoryDigest`.
+    var inventoryDigest: Fingerprint?
 
     private(set) var isRunning = false
     /// Incremented on every start and kill, so that events for an old process are dropped.
@@ -188,9 +193,10 @@ final class SimulatedNode {
     ) {
         after(0) { [self] in
             let deadline = world.now + Schedule.maxRefreshWait.inSeconds / clockRate
+            let isTrueReport = namesDeadToken(request)
             lastCaller += 1
             callers[lastCaller] = { [unowned self] response in
-                check(response, to: request, deadline: deadline)
+                check(response, to: request, isTrueReport: isTrueReport, deadline: deadline)
                 receive(response)
             }
             handle(.refreshRequested(lastCaller, request, isForwarded: isForwarded))
@@ -233,7 +239,7 @@ final class SimulatedNode {
     private func perform(_ action: Action) {
         switch action {
         case .send(.tick(var tick)):
-            tick.member = addingReadiness(to: tick.member)
+            tick.member = addingShellState(to: tick.member)
             send(.tick(tick))
         case .send(let command):
             send(command)
@@ -292,8 +298,11 @@ final class SimulatedNode {
         let id = call.credentialID
         if let weChatFailure, weChatFailure.contact == .addressRejected {
             handle(.callCompleted(id, .rejected(Rejection(failure: weChatFailure, reaction: .slowly))))
-        } else if hasWrongSecret {
-            handle(.callCompleted(id, .rejected(Rejection(errcode: 40125, .stop))))
+        } else if let outcome = failingFetches[id] {
+            deliver(
+                .callCompleted(id, outcome),
+                after: outcome == .unknown(.timeout) ? seconds(until: call.deadline) : 0
+            )
         } else if weChatFailure != nil || now >= call.deadline {
             handle(.callCompleted(id, .notSent(.timeout)))
         } else {
@@ -305,27 +314,30 @@ final class SimulatedNode {
     }
 
     private func make(_ probe: Action.Probe) {
-        deliver(.probeCompleted(probe.credentialID, outcome(of: probe)), after: world.latency())
+        let delay = failingChecks[probe.credentialID] == .timeout ? seconds(until: probe.deadline) : world.latency()
+        deliver(.probeCompleted(probe.credentialID, outcome(of: probe)), after: delay)
     }
 
     private func outcome(of probe: Action.Probe) -> ProbeOutcome {
-        weChatFailure.map(ProbeOutcome.inconclusive) ?? world.weChat.probe(probe.token, at: world.now)
+        if let failure = weChatFailure ?? failingChecks[probe.credentialID] { return .inconclusive(failure) }
+        return world.weChat.probe(probe.token, at: world.now)
     }
 
     private func checkWeChat() {
-        if weChatFailure?.contact == .failed {
+        if weChatFailure?.contact == .failed || failsConnectivityCheck {
             // The connection is either refused or dropped.
             let delay = world.pick([world.latency(), Schedule.weChatCheckTimeout.inSeconds])
-            deliver(.weChatChecked(weChatFailure), after: delay)
+            deliver(.weChatChecked(.timeout), after: delay)
         } else {
             deliver(.weChatChecked(nil), after: world.between(0.01, 0.2))
         }
     }
 
-    private func addingReadiness(to status: Member) -> Member {
+    private func addingShellState(to status: Member) -> Member {
         var status = status
         status.isReady = snapshot.reasonsNotReady(at: now).isEmpty
         status.hasToken = snapshot.hasToken(at: now)
+        status.inventoryDigest = inventoryDigest
         return status
     }
 
@@ -337,7 +349,7 @@ final class SimulatedNode {
         guard !world.chance(world.lossRate) else { return }
 
         peer.after(world.latency()) { [unowned world] in
-            request.complete(with: .status(peer.addingReadiness(to: peer.snapshot.node.me)), after: world.latency())
+            request.complete(with: .status(peer.addingShellState(to: peer.snapshot.node.me)), after: world.latency())
         }
     }
 
@@ -376,5 +388,6 @@ extension Event {
 
 extension FetchFailure {
     static let timeout = FetchFailure(.noResponse(detail: nil), contact: .failed)
+    static let errorPage = FetchFailure(.unexpectedResponse(status: 502, byteCount: 150), contact: .reached)
     static let addressRejected = FetchFailure(rejectedWith: WeChatError(.addressRejected, errcode: 40164))
 }

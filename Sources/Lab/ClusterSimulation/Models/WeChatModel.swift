@@ -25,6 +25,8 @@ struct WeChatModel {
     var rejectsProbes = false
     /// Whether WeChat executes credential requests without responding.
     var dropsResponses = false
+    /// Whether WeCom claims the full lifetime for an old token, as some users report.
+    var overstatesWeComLifetime = false
 
     /// The rotating calls that a node has sent and WeChat has not executed yet.
     var callsInFlight: [CredentialID: NodeName] = [:]
@@ -85,7 +87,8 @@ struct WeChatModel {
         guard let newest = series[id]?.newest, issued[newest].validUntil - now > renewalWindow else {
             return issue(id, at: now)
         }
-        let claimedLifetime = id.isTicket ? lifetime : issued[newest].expiry - now
+        let claimsFullLifetime = id.isTicket || (kind == .wecom && overstatesWeComLifetime)
+        let claimedLifetime = claimsFullLifetime ? lifetime : issued[newest].expiry - now
         return .issued(token: Token(String(newest)), lifetime: .seconds(claimedLifetime))
     }
 
@@ -135,6 +138,8 @@ extension World {
 
 extension Rejection {
     init(errcode: Int, _ reaction: Reaction) {
-        self.init(failure: FetchFailure(rejectedWith: WeChatError(.other, errcode: errcode)), reaction: reaction)
+        let kinds: [Int: WeChatError.Kind] = [40001: .tokenRejected, 45009: .quotaExhausted]
+        let error = WeChatError(kinds[errcode] ?? .other, errcode: errcode)
+        self.init(failure: FetchFailure(rejectedWith: error), reaction: reaction)
     }
 }

@@ -95,7 +95,7 @@ struct DemoGreeting: Localizable {
             commands: #"""
                 OLD=$(api $URL/token | sed 's/.*"access_token":"\([^"]*\).*/\1/')
                 api \#(cluster.wechat.url)/simulator/revoke -d '{"appid":"\#(app)"}'
-                sleep 2; api \#(follower.http.url)/token/refresh -d '{"access_token":"'$OLD'"}'
+                api \#(follower.http.url)/token/refresh -d '{"access_token":"'$OLD'"}'
                 """#
         )
     }

@@ -12,7 +12,7 @@ extension Schedule {
             ttl: lease.key("ttl").duration(in: Self.allowedTTL) ?? defaults.ttl,
             callTimeout: wechat.key("timeout").duration(in: Self.allowedCallTimeout) ?? defaults.callTimeout,
             overlap: wechat.key("overlap").duration(in: secondToHour) ?? defaults.overlap,
-            watch: wechat.key("watch").duration(in: secondToHour, orZero: true) ?? defaults.watch
+            watch: wechat.key("watch").duration(in: secondToHour, orZero: true)
         )
 
         // If a leader dies during a call, the next leader waits out the lease and that call, and then makes its own.

@@ -16,7 +16,28 @@ extension Message {
 }
 
 extension FetchFailure {
-    package var message: Message {
+    package var message: Message { isCheck ? checkMessage : reasonMessage }
+
+    private var checkMessage: Message {
+        var message = Message(
+            code: "check-failing",
+            severity: .warning,
+            summary: Localized(en: "cannot check the token: \(reasonMessage)", zh: "无法校验 token：\(reasonMessage)"),
+            cause: reasonMessage
+        )
+        if [.quotaExhausted, .rateLimited].contains(weChatError?.kind) {
+            message.advice = Localized(
+                en: """
+                    checks have their own quota, so renewals are not affected. If this keeps happening, raise \
+                    wechat.watch, and look for a client that keeps reporting a valid token
+                    """,
+                zh: "校验接口的额度单独计算，不影响刷新。如果反复出现，请调大 wechat.watch，并排查是否有客户端不断上报有效的 token"
+            )
+        }
+        return message
+    }
+
+    private var reasonMessage: Message {
         switch reason {
         case .rejected(let error):
             error.message

@@ -31,8 +31,8 @@ import WeChatSimulator
             try await cluster.front.report(deadToken, of: stable)
 
             try await cluster.waitUntilAllNodesShow("40125", at: "/token?appid=\(stable)")
-            // The next retry is almost an hour away, so the value is 35xx seconds.
-            try await cluster.waitUntilAllNodesShow(#""next_attempt_seconds":35"#, at: "/status?search=\(stable)")
+            // The next retry is almost three minutes away, so the value is 16x seconds.
+            try await cluster.waitUntilAllNodesShow(#""next_attempt_seconds":16"#, at: "/status?search=\(stable)")
         }
     }
 
@@ -43,6 +43,7 @@ import WeChatSimulator
         } do: { cluster in
             try await cluster.startNodes()
             try await eventually(cluster.front, shows: "40164", at: "/token?appid=\(stable)")
+            try await cluster.waitUntilAllNodesShow("nodes a, b, c have tried")
 
             cluster.wechat.put(SimulatedApp(id: stable, secret: cluster.plan.apps[0].secret))
             try await expectRecovery(in: cluster) {

@@ -6,7 +6,7 @@ import WeChatSimulator
 
 /// Tests what a cluster does when another program invalidates its tokens.
 @Suite(.throttled) struct TokenTests {
-    @Test func `a revoked token of any type is replaced and raises one alarm`() async throws {
+    @Test func `a revoked token of any type is replaced, and raises one alarm except in WeCom`() async throws {
         try await withCluster {
             $0.apps = [LabApp(stable), LabApp(classic, .classic), LabApp(office, .wecom)]
             $0.watch = .seconds(2)
@@ -23,11 +23,11 @@ import WeChatSimulator
                 try await cluster.token(of: app)
             }
 
-            try await eventually("alarms name every app: \(cluster.alarms)", within: .seconds(180)) {
-                apps.allSatisfy { cluster.alarms.contains($0) }
+            try await eventually("alarms name both apps: \(cluster.alarms)", within: .seconds(180)) {
+                [stable, classic].allSatisfy { cluster.alarms.contains($0) }
             }
             for app in apps {
-                #expect(cluster.alarms.ranges(of: app).count == 1, "\(app)")
+                #expect(cluster.alarms.ranges(of: app).count == (app == office ? 0 : 1), "\(app)")
             }
             #expect(cluster.alarms.contains("another program"))
             #expect(cluster.issuedTokens == 6)

@@ -15,7 +15,7 @@ indirect enum Activity {
     /// Waiting for WeChat to say whether this token works.
     ///
     /// `isReported` is true if a caller is waiting for the result.
-    case probing(Fingerprint, isReported: Bool)
+    case probing(Fingerprint, startedAt: Instant, isReported: Bool)
     /// Waiting for the credential from the last leader.
     case asking(Forward)
 

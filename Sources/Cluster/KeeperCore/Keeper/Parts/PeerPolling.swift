@@ -66,11 +66,21 @@ struct PeerPolling {
 
     private(set) var lastLookup: Instant?
     private var lookupCount = 0
+    private var hasReportToShare = false
 
     func nextPeer(among peers: [Member]) -> Member? { peers.isEmpty ? nil : peers[lookupCount % peers.count] }
 
     mutating func lookupWasSent(at now: Instant) {
         lookupCount += 1
         lastLookup = now
+    }
+
+    mutating func recordReportToShare() {
+        hasReportToShare = true
+    }
+
+    mutating func takeReportToShare() -> Bool {
+        defer { hasReportToShare = false }
+        return hasReportToShare
     }
 }

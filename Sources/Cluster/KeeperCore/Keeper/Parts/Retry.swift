@@ -10,6 +10,13 @@ struct Retry {
         var failure: FetchFailure
         /// Nil if WeChat did not respond.
         var reaction: Rejection.Reaction?
+        /// False after a routine check or a forced refresh, whose failure must not delay a renewal or a repair.
+        var wasNeeded: Bool
+    }
+
+    /// How this node's needed calls have gone since it last took over or succeeded.
+    enum TurnProgress {
+        case untried, retrying, failed
     }
 
     /// Limits the back-off to four seconds while no replica acknowledges the call.
@@ -41,7 +48,12 @@ struct Retry {
     /// When our last call began, regardless of its outcome.
     private(set) var lastCallStart: Instant?
 
+    private(set) var turn = TurnProgress.untried
+    /// When this node's needed calls began to fail, in this turn or an earlier one.
+    private(set) var failingSince: Instant?
+
     var notBefore: Instant { backoff?.until ?? .origin }
+    var neededNotBefore: Instant { backoff?.wasNeeded == true ? notBefore : .origin }
 
     /// Whether WeChat rejects this node's settings for the app, usually its AppSecret.
     var isStopped: Bool { backoff?.reaction == .stop }
@@ -57,28 +69,51 @@ struct Retry {
         lastCallStart = start
     }
 
-    /// Counts a failed call and starts the back-off.
+    /// The usual pause after one more failed call.
     ///
     /// `reaction` is nil if WeChat did not respond.
-    mutating func backOff(
+    func nextPause(
         after failure: FetchFailure,
         reaction: Rejection.Reaction?,
         jitter: Double,
+        _ schedule: Schedule
+    ) -> Duration {
+        let count = failureCount + 1
+        let steps = failure.reason == .notReplicated ? min(count, Self.maxReplicaBackoffSteps) : count
+        return schedule.pause(after: reaction ?? .backOff, failures: steps, jitter: jitter)
+    }
+
+    /// Counts a failed call and starts the back-off.
+    mutating func backOff(
+        for pause: Duration,
+        after failure: FetchFailure,
+        reaction: Rejection.Reaction?,
+        cause: FetchCause,
         _ context: NodeContext
     ) -> Backoff {
         failureCount += 1
-        let steps = failure.reason == .notReplicated ? min(failureCount, Self.maxReplicaBackoffSteps) : failureCount
-        let pause = context.schedule.pause(after: reaction ?? .backOff, failures: steps, jitter: jitter)
+        let isLongPause = reaction != nil && reaction != .backOff
+        // An optional call that fails between needed ones counts as one of them.
+        let wasNeeded = !cause.isOptional || turn != .untried
+
+        var failure = failure
+        failure.triedBy = lastFailure?.triedBy.filter { context.view[$0] != nil } ?? []
+        if wasNeeded, failure.mayBeLocal {
+            failingSince = failingSince ?? context.now
+            turn = isLongPause || failureCount >= Schedule.failuresPerTurn ? .failed : .retrying
+            failure.triedBy = (failure.triedBy + [context.name]).withoutDuplicates
+        } else if wasNeeded {
+            turn = .retrying
+        }
 
         // An ordinary back-off has no `retryAt`, because every attempt would then change the record. The time
         // is rounded down because nodes only estimate the store's clock, and none should report a longer delay
         // than the real one.
-        var failure = failure
-        if let reaction, reaction != .backOff, let storeTime = context.storeTime(at: context.now) {
+        if isLongPause, let storeTime = context.storeTime(at: context.now) {
             failure.retryAt = Instant(.seconds(storeTime.sinceOrigin.wholeSeconds)) + pause
         }
 
-        let backoff = Backoff(until: context.now + pause, failure: failure, reaction: reaction)
+        let backoff = Backoff(until: context.now + pause, failure: failure, reaction: reaction, wasNeeded: wasNeeded)
         self.backoff = backoff
         lastFailure = failure
         return backoff
@@ -89,18 +124,31 @@ struct Retry {
         lastFailure = nil
         backoff = nil
         failureCount = 0
+        turn = .untried
+        failingSince = nil
     }
 
     mutating func resumeIfStopped() {
         if isStopped {
             backoff = nil
+            turn = .untried
+            failingSince = nil
         }
     }
 
-    /// Allows one call at once if WeChat rejected our address, because the allow-list may have been fixed since.
-    mutating func retryRejectedAddress(at time: Instant) {
-        guard backoff?.failure.contact == .addressRejected, time < notBefore else { return }
-        backoff?.until = time
+    /// Allows one call at once, because the cause may have been fixed since this node last tried.
+    mutating func beginTurn(isNeeded: Bool, at now: Instant) {
+        turn = .untried
+        if !isNeeded {
+            failingSince = nil
+        }
+        if backoff?.failure.mayBeLocal == true, now < notBefore {
+            backoff?.until = now
+        }
+    }
+
+    mutating func endTurn() {
+        turn = .failed
     }
 
     // MARK: Failures without a back-off
@@ -144,7 +192,7 @@ struct Retry {
 
     /// Like `responseFromLastCall`, but nil once the back-off has elapsed.
     func responseDuringBackoff(at now: Instant) -> RefreshResponse? {
-        now < notBefore ? responseFromLastCall(at: now) : nil
+        now < neededNotBefore ? responseFromLastCall(at: now) : nil
     }
 
     /// Like `responseFromLastCall`, but nil once the failure is cleared.

@@ -4,9 +4,8 @@ struct Watch {
     ///
     /// Nothing is cached if the token was dead.
     struct CachedResult {
-        /// When the result expires.
-        ///
-        /// Until then it is reused for every report, so that callers cannot exhaust the probe quota.
+        var startedAt: Instant
+        /// When the result expires, and reports may cause the next probe.
         var until: Instant
         /// Why the probe failed, or nil if the token works.
         var failure: FetchFailure?
@@ -30,11 +29,23 @@ struct Watch {
     /// Extra probes run after a takeover, after two lost responses in a row, and repeatedly while the node is isolated.
     private(set) var nextExtraCheck = Instant.never
 
-    private(set) var lastProbeEnd: Instant?
+    private var lastProbeEnd: Instant?
     /// The number of consecutive failed probes.
     private(set) var failedProbes = 0
     private(set) var lastProbeFailure: ProbeFailure?
     private(set) var cachedResult: CachedResult?
+    /// Whether WeChat has rejected the token in one of this node's own calls since the last probe.
+    private(set) var hasOwnReport = false
+    /// Whether a reported token's probe got no answer, and nothing has settled the question since.
+    private(set) var hasUncheckedReport = false
+
+    mutating func recordOwnReport() {
+        hasOwnReport = true
+    }
+
+    mutating func recordUncheckedReport() {
+        hasUncheckedReport = true
+    }
 
     mutating func requestExtraCheck(at time: Instant, _ schedule: Schedule) {
         // Frequent leadership changes must not cause a flood of probes.
@@ -42,6 +53,8 @@ struct Watch {
         nextExtraCheck = min(nextExtraCheck, max(time, earliest))
         nextRoutineCheck = max(nextRoutineCheck, nextExtraCheck)
         failedProbes = 0
+        cachedResult = nil
+        hasUncheckedReport = false
     }
 
     /// Schedules a probe for when the unanswered call must have finished.
@@ -52,27 +65,35 @@ struct Watch {
     }
 
     /// Postpones the checks, because a token that WeChat has just returned is known to work.
-    mutating func fetchSucceeded(_ context: NodeContext) {
-        nextRoutineCheck = context.nextWatch
+    mutating func fetchSucceeded(_ policy: TokenPolicy, _ context: NodeContext) {
+        nextRoutineCheck = context.nextWatch(policy)
         nextExtraCheck = .never
+        hasUncheckedReport = false
         if lastProbeFailure == .transient {
             failedProbes = 0
         }
     }
 
     /// Postpones the routine check, because the last leader's response takes its place.
-    mutating func leaderResponded(_ context: NodeContext) {
-        nextRoutineCheck = context.nextWatch
+    mutating func leaderResponded(_ policy: TokenPolicy, _ context: NodeContext) {
+        nextRoutineCheck = context.nextWatch(policy)
     }
 
-    mutating func probeEnded(_ outcome: ProbeOutcome, usesFastChecks: Bool, _ context: NodeContext) {
+    mutating func probeEnded(
+        _ outcome: ProbeOutcome,
+        usesFastChecks: Bool,
+        _ policy: TokenPolicy,
+        _ context: NodeContext
+    ) {
         lastProbeEnd = context.now
-        nextRoutineCheck = context.nextWatch
+        hasOwnReport = false
+        nextRoutineCheck = context.nextWatch(policy)
         nextExtraCheck = usesFastChecks ? context.nextFastCheck : .never
 
         switch outcome {
         case .alive, .dead:
             failedProbes = 0
+            hasUncheckedReport = false
         case .rejected:
             failedProbes += 1
             lastProbeFailure = .rejected
@@ -82,17 +103,20 @@ struct Watch {
         }
     }
 
-    mutating func cacheProbeResult(failure: FetchFailure?, at now: Instant) {
-        cachedResult = CachedResult(until: now + Schedule.probeResultTTL, failure: failure)
+    mutating func cacheProbeResult(failure: FetchFailure?, startedAt: Instant, at now: Instant) {
+        cachedResult = CachedResult(startedAt: startedAt, until: now + Schedule.probeSpacing, failure: failure)
+        hasUncheckedReport = false
     }
 
     mutating func clearCachedResult() {
         cachedResult = nil
     }
 
-    mutating func tokenWasReplaced(_ context: NodeContext) {
-        nextRoutineCheck = context.nextWatch
+    mutating func tokenWasReplaced(_ policy: TokenPolicy, _ context: NodeContext) {
+        nextRoutineCheck = context.nextWatch(policy)
         failedProbes = 0
         cachedResult = nil
+        hasOwnReport = false
+        hasUncheckedReport = false
     }
 }

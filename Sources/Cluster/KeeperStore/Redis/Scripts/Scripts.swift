@@ -61,7 +61,6 @@ final class Scripts: Sendable {
             encrypted.forLease,  // encryptedHolder
             encrypted.forNodeList,  // encryptedMember
             flag(tick.isLeaving),  // isLeaving
-            flag(tick.takesReleased),  // takesReleased
             number(tick.expired?.epoch),  // expiredEpoch
             number(tick.expired?.beat),  // expiredBeat
             number(tick.highestEpoch),  // highestEpoch

@@ -26,8 +26,9 @@ function tokenTypeName(credential) {
 }
 
 /** The tone and label for the most serious problem with a token or ticket. */
-function credentialState({ appid, type, state }) {
+function credentialState({ appid, type, state, error }) {
   if (state === "missing") return ["critical", t("Unavailable", "不可用")];
+  if (error?.code === "check-failing") return ["warning", t("Check failing", "校验失败")];
   if (state === "failing") return ["warning", t("Refresh failing", "刷新失败")];
   if (state === "in-doubt") return ["warning", t("In doubt", "待确认")];
   if (problemsAbout(appid, "address-rejected").length > 0) return ["critical", t("Calls rejected", "调用被拒")];

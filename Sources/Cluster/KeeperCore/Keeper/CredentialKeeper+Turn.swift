@@ -1,0 +1,53 @@
+extension CredentialKeeper {
+    /// Whether this is a token that is missing, due, dead or in doubt.
+    ///
+    /// Tickets never move the lease.
+    func isNeeded(_ context: NodeContext) -> Bool {
+        guard !id.isTicket else { return false }
+        guard let trusted = trustedCredential(at: context.now), trusted.matches(spec) else { return true }
+        return isProvisional || context.now >= context.schedule.dueTime(of: trusted, jitter: jitter)
+    }
+
+    /// Why another node should try, or nil if this one has not given up.
+    func turnFailure(_ context: NodeContext) -> Turns.Failure? {
+        guard retry.turn == .failed, let since = retry.failingSince, isNeeded(context) else {
+            return watch.hasUncheckedReport ? .check : nil
+        }
+        return .fetch(since: since, expiry: current?.expiresAt ?? .never)
+    }
+
+    /// Whether the leader should do something for this token before it hands over.
+    ///
+    /// Its peers assume that it has tried every needed or reported token, and learn from the record that one is dead.
+    func delaysHandover(_ context: NodeContext) -> Bool {
+        guard context.situation.isLeader else { return false }
+        let awaitsCheck = isReported && !watch.hasUncheckedReport && usableCredential(at: context.now) != nil
+        if awaitsCheck { return true }
+
+        guard isNeeded(context) else { return false }
+        if retry.turn == .failed {
+            let isFailureStored = replication.stored?.lastFailure == sharedFailure
+            return !isFailureStored && !isProvisional
+        }
+
+        let nextFetch = nextFetchTime(context) ?? context.now
+        return nextFetch <= context.now + context.situation.maxCallWindow
+    }
+
+    /// Whether a caller that has waited from `since` should wait for another node's attempt instead of getting our error.
+    func expectsHelp(with request: RefreshRequest, since: Instant, _ context: NodeContext) -> Bool {
+        if duty(context) == .standIn {
+            // A peer needs the error at once, so that it can try for itself. Only peers say what they hold.
+            let isFromPeer = request.held != nil
+            return !isFromPeer && needsPeers(context) && context.now < since + Schedule.responseWait
+        }
+        guard let failure = turnFailure(context) else { return false }
+        return context.successor(after: [failure]) != nil
+    }
+
+    /// Whether this node has failed during a store outage, when there is no lease to hand over.
+    func needsPeers(_ context: NodeContext) -> Bool {
+        guard context.situation.canAskPeers, duty(context) == .standIn else { return false }
+        return retry.lastFailure?.mayBeLocal == true || watch.hasUncheckedReport
+    }
+}

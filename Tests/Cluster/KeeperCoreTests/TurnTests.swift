@@ -1,0 +1,176 @@
+import Basics
+import TestSupport
+import Testing
+
+@testable import ClusterSimulation
+@testable import KeeperCore
+
+/// Tests when the lease moves, and how often.
+///
+/// `FetchTrial` covers random combinations of failures.
+@Suite(.exclusive) struct TurnTests {
+    // MARK: The lease moves
+
+    @Test(arguments: CallOutcome.failures, [CredentialSpec.classic, .stable])
+    func `a follower fetches what the leader cannot`(failure: CallOutcome, spec: CredentialSpec) {
+        let cluster = SimulatedCluster([spec])
+        cluster.leader.failingFetches[spec.id] = failure
+
+        #expect(cluster.timeToRepair(spec.id) < 30)
+        #expect(cluster.takeovers == 1)
+    }
+
+    @Test func `the lease moves if only the leader loses an app's own server`() {
+        let cluster = SimulatedCluster([.stable])
+        var app = AppSpec(id: CredentialID.stable.app, secret: Secret(""), tokenType: .stable)
+        app.baseURL = "https://elsewhere"
+        for node in cluster.running {
+            node.deliver(.configured([app]))
+        }
+        cluster.run(for: 5)
+        cluster.leader.weChatFailure = .timeout
+
+        #expect(cluster.timeToRepair(.stable) < 30)
+    }
+
+    @Test func `the lease moves if all nodes have lost WeCom, and the leader loses WeChat`() {
+        let cluster = SimulatedCluster([.stable, .wecom], settles: false)
+        for node in cluster.running {
+            node.failingFetches[.wecom] = .notSent(.timeout)
+            node.failsConnectivityCheck = true
+        }
+        cluster.run(for: 2000)
+        cluster.leader.weChatFailure = .timeout
+
+        #expect(cluster.timeToRepair(.stable) < 30)
+    }
+
+    @Test func `a degraded node that gets the lease back hands it over again`() {
+        let cluster = SimulatedCluster([.stable], schedules: [Schedule(), Schedule()])
+        let degraded = cluster.leader
+        let healthy = cluster.follower
+        degraded.weChatFailure = .timeout
+        cluster.runUntil { healthy.isLeader }
+        healthy.kill()
+        cluster.runUntil { degraded.isLeader }
+
+        healthy.start()
+        #expect(cluster.time { healthy.isLeader } < 10)
+    }
+
+    @Test func `a follower that recovers unnoticed gets another turn`() {
+        let cluster = SimulatedCluster([.stable], settles: false)
+        cluster.breakEverywhere([.stable], with: .unknown(.errorPage))
+        cluster.run(for: 100)
+
+        cluster.follower.failingFetches = [:]
+        #expect(cluster.time { cluster.serves(.stable) } < 300)
+    }
+
+    // MARK: The lease comes to rest
+
+    @Test(arguments: [CallOutcome.unknown(.timeout), .rejected(Rejection(errcode: 40125, .stop))], [1, 20])
+    func `apps that no node can fetch rarely move the lease`(failure: CallOutcome, count: Int) {
+        let broken = (1...count).map { CredentialSpec.token(of: "wx\($0)", $0.isMultiple(of: 2) ? .stable : .classic) }
+        let cluster = SimulatedCluster([.classic, .stable] + broken, settles: false)
+        cluster.breakEverywhere(broken, with: failure)
+        cluster.runUntil { cluster.serves(.classic) }
+
+        var failedReads = 0
+        let read = { failedReads += [.classic, .stable].count { !cluster.serves($0) } }
+        cluster.run(for: 3600, every: 1, read)
+        #expect(cluster.takeovers - 1 <= 10)
+        if isLongRun {
+            cluster.run(for: 23 * 3600, every: 1, read)
+            #expect(cluster.takeovers - 1 <= 20)
+        }
+        #expect(failedReads == 0)
+    }
+
+    @Test func `one node raises the alarm throughout, and says who has tried`() {
+        let cluster = SimulatedCluster([.stable])
+        let first = cluster.leader
+        cluster.breakEverywhere([.stable], with: .unknown(.errorPage))
+        cluster.revokeAndReport(.stable)
+        cluster.run(for: 150)
+
+        let alarm = first.snapshot.alarms(at: first.now).first { $0.kind == .noToken }
+        #expect(!first.isLeader)
+        #expect(alarm?.failure?.triedBy.count == 3)
+        #expect(cluster.alarms.count { $0 == .noToken } == 1)
+    }
+
+    @Test func `the lease slows down when one token after another fails on all nodes`() {
+        let specs = (1...120).map { CredentialSpec.token(of: "wx\($0)", .stable) }
+        let cluster = SimulatedCluster(specs)
+        cluster.breakEverywhere(specs, with: .unknown(.errorPage))
+        for spec in specs {
+            cluster.revokeAndReport(spec.id)
+            cluster.run(for: 5)
+        }
+        #expect(cluster.takeovers <= 45)
+    }
+
+    @Test func `reports that no node can check move the lease around once in ten minutes`() {
+        let cluster = SimulatedCluster()
+        for node in cluster.running {
+            node.failingChecks[.classic] = .errorPage
+        }
+        cluster.run(for: 590, every: 1) { cluster.revokeAndReport(.classic) }
+        #expect(cluster.takeovers == 3)
+    }
+
+    @Test func `a node that lacks the app gets no turn`() {
+        let cluster = SimulatedCluster([.classic, .stable], schedules: [Schedule(), Schedule()])
+        cluster.breakEverywhere([.stable], with: .unknown(.errorPage))
+        cluster.revokeAndReport(.stable)
+        cluster.follower.deliver(.configured([CredentialSpec.classic].apps), after: 0.5)
+
+        cluster.run(for: 30)
+        #expect(cluster.takeovers == 0)
+    }
+
+    @Test func `without Redis, the nodes do not pass a report around for ever`() {
+        let cluster = SimulatedCluster([.stable])
+        cluster.world.redis.isOffline = true
+        for node in cluster.running {
+            node.weChatFailure = .addressRejected
+        }
+        cluster.run(for: 5)
+        cluster.revokeAndReport(.stable)
+
+        cluster.run(for: 120)
+        #expect(cluster.probes < 20)
+    }
+
+    @Test func `quotas, tickets and routine checks do not move the lease`() {
+        let cluster = SimulatedCluster([.classic, .stable, .stableTicket])
+        cluster.leader.failingFetches = [
+            .classic: .rejected(Rejection(errcode: 45009, .slowly)),
+            .stable: .unknown(.errorPage),
+            .stableTicket: .unknown(.errorPage),
+        ]
+        cluster.revokeAndReport(.classic)
+
+        cluster.run(for: 900)
+        #expect(cluster.takeovers == 0)
+    }
+}
+
+extension SimulatedCluster {
+    fileprivate func breakEverywhere(_ specs: [CredentialSpec], with failure: CallOutcome) {
+        for node in running {
+            node.failingFetches = Dictionary(uniqueKeysWithValues: specs.map { ($0.id, failure) })
+        }
+    }
+
+    fileprivate func revokeAndReport(_ id: CredentialID) {
+        world.weChat.revoke(id)
+        follower.requestRefresh(RefreshRequest(credentialID: id, reason: .report(token(id))))
+    }
+
+    fileprivate func timeToRepair(_ id: CredentialID) -> Double {
+        revokeAndReport(id)
+        return time { serves(id) }
+    }
+}
