@@ -369,7 +369,7 @@ package struct Node: Sendable {
         let isDone = credentials.allowsHandover && now >= lease.termStart + Schedule.minTurn
         guard isDone || now >= deadline else { return }
 
-        context.turns.recordHandover(to: successor, after: failures, at: now)
+        context.turns.recordHandover(after: failures, at: now)
         resign(.cannotFetch, to: successor)
     }
 

@@ -62,7 +62,8 @@ struct NodeContext {
     ///
     /// A peer with fewer apps gets none, because it would neither fetch the missing tokens nor hand back.
     func successor(after failures: some Collection<Turns.Failure>) -> Member? {
-        turns.successor(after: failures, among: view.candidates.filter { $0.appCount >= appCount }, at: now)
+        let peers = view.candidates.filter { $0.hasStore && $0.appCount >= appCount }
+        return turns.successor(after: failures, among: peers, at: now)
     }
 
     func storeTime(at moment: Instant) -> Instant? { knowsStoreOffset ? moment + storeOffset : nil }

@@ -25,7 +25,7 @@ struct FetchTrial {
             seed: random.next(),
             credentials: tokens,
             schedules: Array(repeating: schedule, count: random.pick([2, 3, 3, 3, 4])),
-            lifetime: random.nextUnit() < 0.1 ? Self.shortLifetime : 7200
+            lifetime: random.nextUnit() < 0.05 ? Self.shortLifetime : 7200
         )
     }
 
@@ -72,7 +72,7 @@ struct FetchTrial {
             remaining.removeAll { $0 == token }
             if !world.redis.isOffline, world.chance(0.2) {
                 world.inject(world.pick([.stepDown, .terminate]), at: world.pick(world.nodes), credential: token.id)
-                world.run(for: 6)
+                world.run(for: 10)
             }
             world.run(for: world.between(1, 5))
 

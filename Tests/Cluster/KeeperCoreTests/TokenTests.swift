@@ -87,6 +87,16 @@ import Testing
         #expect(cluster.reportCurrentToken(spec.id, at: isAtLeader ? cluster.leader : nil) == .refreshed)
     }
 
+    @Test func `a report whose check fails is checked again`() {
+        let cluster = SimulatedCluster(schedules: [Schedule()])
+        cluster.world.weChat.revoke(.classic)
+        cluster.leader.failingChecks[.classic] = .errorPage
+        #expect(cluster.reportCurrentToken() == .unreachable)
+
+        cluster.leader.failingChecks = [:]
+        #expect(cluster.time { cluster.serves() } < 3)
+    }
+
     @Test func `force_refresh does not wait for another check`() {
         let cluster = SimulatedCluster([.stable])
         for _ in 1...3 {

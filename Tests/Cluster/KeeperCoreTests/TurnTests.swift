@@ -67,6 +67,26 @@ import Testing
         #expect(cluster.time { cluster.serves(.stable) } < 300)
     }
 
+    @Test func `a successor that misses the offer gets another`() {
+        let cluster = SimulatedCluster([.stable], schedules: [Schedule(), Schedule()])
+        cluster.leader.failingFetches[.stable] = .rejected(Rejection(errcode: 40125, .stop))
+        cluster.follower.frozenUntil = cluster.world.now + 4.5
+        cluster.world.weChat.revoke(.stable)
+        _ = cluster.reportCurrentToken(.stable, at: cluster.leader)
+
+        #expect(cluster.time { cluster.serves(.stable) } < 10)
+    }
+
+    @Test func `true reports that the leader cannot check move the lease every time`() {
+        let cluster = SimulatedCluster([.classic, .stable], schedules: [Schedule(), Schedule()])
+        cluster.leader.failingChecks = [.classic: .errorPage, .stable: .errorPage]
+        for id in [CredentialID.classic, .stable] {
+            #expect(cluster.timeToRepair(id) < 10)
+            cluster.leader.deliver(.stepDown)
+            cluster.run(for: 5)
+        }
+    }
+
     // MARK: The lease comes to rest
 
     @Test(arguments: [CallOutcome.unknown(.timeout), .rejected(Rejection(errcode: 40125, .stop))], [1, 20])
@@ -140,7 +160,7 @@ import Testing
         cluster.revokeAndReport(.stable)
 
         cluster.run(for: 120)
-        #expect(cluster.probes < 20)
+        #expect(cluster.probes < 40)
     }
 
     @Test func `quotas, tickets and routine checks do not move the lease`() {

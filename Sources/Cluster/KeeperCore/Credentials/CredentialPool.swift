@@ -229,12 +229,15 @@ struct CredentialPool {
         let entry = entries.values[index]
         setTimers(for: entry, context)
         if !id.isTicket {
-            recordTurn(of: entry.keeper, context)
+            recordTurn(of: entry.keeper, &context)
             forward(entry.keeper.tokenForTickets, toTicketsOf: id.app, &context)
         }
     }
 
-    private mutating func recordTurn(of keeper: CredentialKeeper, _ context: NodeContext) {
+    private mutating func recordTurn(of keeper: CredentialKeeper, _ context: inout NodeContext) {
+        if keeper.current?.cause.isRepair == true {
+            context.turns.recordRepair(at: keeper.adoptedAt)
+        }
         turnFailures[keeper.id] = context.situation.isLeader ? keeper.turnFailure(context) : nil
         if keeper.delaysHandover(context) {
             delayingHandover.insert(keeper.id)

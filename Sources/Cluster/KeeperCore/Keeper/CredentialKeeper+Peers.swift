@@ -37,9 +37,9 @@ extension CredentialKeeper {
 
     /// Prepares to handle a report without the store.
     ///
-    /// Only a client's report is ever passed on, or the nodes would keep each other checking.
+    /// Only the leader passes on a peer's report, or the nodes would keep each other checking.
     mutating func reportArrived(isForwarded: Bool, _ context: NodeContext) {
-        if !isForwarded {
+        if !isForwarded || context.situation.isLeader {
             polling.recordReportToShare()
         } else if context.situation.isStoreUnavailable, duty(context) == .ask {
             // The peer would not turn to us if it could rely on the last leader.
@@ -113,8 +113,11 @@ extension CredentialKeeper {
             }
         case .token, .unknownApp, .lacksParentToken:
             polling.markLeaderUnableToFetch(until: context.now + Schedule.responseWait)
-        case .unreachable(_, let retryAfter) where response.isUnableToFetch,
-            .rejected(_, let retryAfter) where response.isUnableToFetch:
+        case .unreachable(let failure, let retryAfter) where failure.mayBeLocal,
+            .rejected(let failure, let retryAfter) where failure.mayBeLocal:
+            if failure.isTokenDead, request.held == current?.fingerprint {
+                liveness.recordExpectedDeath()
+            }
             polling.markLeaderUnableToFetch(until: context.now + max(retryAfter, Schedule.maxRefreshWait))
         case .rejected(let failure, _), .unreachable(let failure, _):
             // A report can also fail because WeChat rejects the probe, so only the response to a renewal shows the

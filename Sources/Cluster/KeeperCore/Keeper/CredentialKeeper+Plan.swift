@@ -241,7 +241,7 @@ extension CredentialKeeper {
             if isReported {
                 plan.consider(.probe, at: watch.cachedResult?.until ?? context.now)
             }
-            plan.consider(.probe, at: watch.nextExtraCheck)
+            plan.consider(.probe, at: min(watch.nextExtraCheck, watch.nextRecheck))
             if policy.fetchRotates, let checkAt = lostTime?.checkAt {
                 plan.consider(.probe, at: checkAt)
             }

@@ -134,6 +134,10 @@ extension CredentialKeeper {
         replication.updateBehindSince(current, at: context.now)
         observeMarks(of: reading)
         observeLastFailure(in: reading.record, isFirstReading: isFirstReading, context.situation)
+        // A successor may succeed without getting a new token.
+        if !context.situation.isLeader, before.replication.stored?.lastFailure != nil, !retry.isFailing {
+            retry.reset()
+        }
 
         // This must cover everything that the steps above can change. If we miss a change, the new state is not
         // published and the next step is not rescheduled.

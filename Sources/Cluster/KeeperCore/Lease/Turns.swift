@@ -31,7 +31,7 @@ struct Turns {
     private static let outageStreak = 5
 
     private var lastTurns: [NodeName: Turn] = [:]
-    private var checkPeriodEnd = Instant.origin
+    private var checkPeriodStart: Instant?
     private var lastFailureCount = 0
     private var worseningStreak = 0
 
@@ -56,12 +56,16 @@ struct Turns {
         }
     }
 
-    mutating func recordHandover(to successor: Member, after failures: some Collection<Failure>, at now: Instant) {
-        // The offer counts as a turn, in case the successor never takes the lease.
-        lastTurns[successor.name] = Turn(member: successor, end: now)
+    /// Lets failed checks move the lease again, because the last report was probably true.
+    mutating func recordRepair(at time: Instant) {
+        if let start = checkPeriodStart, time > start {
+            checkPeriodStart = nil
+        }
+    }
 
-        if failures.contains(.check), now >= checkPeriodEnd {
-            checkPeriodEnd = now + Self.checkPeriod
+    mutating func recordHandover(after failures: some Collection<Failure>, at now: Instant) {
+        if failures.contains(.check) {
+            checkPeriodStart = startOfCheckPeriod(at: now)
         }
         worseningStreak = failures.count > lastFailureCount ? worseningStreak + 1 : 0
         lastFailureCount = failures.count
@@ -82,9 +86,13 @@ struct Turns {
             let pause = max((lastTurn - since) * Self.pauseFactor, Self.minPause)
             return now >= lastTurn + pause
         case .check:
-            let periodStart = checkPeriodEnd - Self.checkPeriod
-            return lastTurn < periodStart || now >= checkPeriodEnd
+            return lastTurn < startOfCheckPeriod(at: now)
         }
+    }
+
+    private func startOfCheckPeriod(at now: Instant) -> Instant {
+        guard let checkPeriodStart, now < checkPeriodStart + Self.checkPeriod else { return now }
+        return checkPeriodStart
     }
 
     private func lastTurnEnd(of peer: Member) -> Instant { lastTurns[peer.name]?.end ?? .origin }

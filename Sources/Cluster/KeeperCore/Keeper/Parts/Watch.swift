@@ -39,6 +39,12 @@ struct Watch {
     /// Whether a reported token's probe got no answer, and nothing has settled the question since.
     private(set) var hasUncheckedReport = false
 
+    /// When to retry a reported token's probe: after 2, 4, 8 and 16 s, and then only routinely.
+    var nextRecheck: Instant {
+        guard hasUncheckedReport, let lastProbeEnd, (1...4).contains(failedProbes) else { return .never }
+        return lastProbeEnd + .seconds(1 << failedProbes)
+    }
+
     mutating func recordOwnReport() {
         hasOwnReport = true
     }
