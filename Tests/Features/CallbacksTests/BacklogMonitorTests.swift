@@ -143,4 +143,27 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: [true, false])
+    func `a discarded event is counted once, whatever runs at the same time`(isOffered: Bool) async throws {
+        try await withSharedQueue { queue, _ in
+            try await withInbox { inbox, _ in
+                let (_, relay) = try makeStore(inbox, queue)
+                for number in 1...20 {
+                    let waiting = event(number, for: bot)
+                    try await inbox.add(events: [waiting], isOffered: isOffered)
+                    if isOffered {
+                        try await queue.add(events: [waiting])
+                        try await inbox.apply([.markOffered(waiting.key, checkAfter: .zero)])
+                    }
+
+                    async let first = relay.discard(bot)
+                    async let second = relay.discard(bot)
+                    await relay.reconcile(unreadable: [])
+
+                    #expect(try await first + second + queue.discard(bot) == 1)
+                }
+            }
+        }
+    }
 }

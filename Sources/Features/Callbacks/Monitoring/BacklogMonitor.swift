@@ -330,7 +330,7 @@ final class BacklogMonitor: Sendable {
 
         var hasDiscarded = false
         for (request, subscriber) in requests where own.discarded[request] == nil {
-            guard let count = try? await store.inbox.discard(subscriber) else { continue }
+            guard let count = try? await relay.discard(subscriber) else { continue }
             state.withLock { $0.own.discarded[request, default: 0] += count }
             hasDiscarded = true
         }

@@ -69,9 +69,11 @@ struct InboxController: Sendable {
         let app = Result { () throws(APIError) in try context.app(named: body["appid"]) }
         if let current = try? app.get().callback?.subscribers.map(\.id).first(where: matches) { return current }
 
-        let removed = broker.overview.subscribersWithBacklog.first { id in
+        // Do not require a backlog, which reads as zero while a removed subscriber's events are withdrawn from Redis.
+        let queues = broker.overview.queues.filter { id, _ in
             matches(id) && id.app.rawValue.hasSameBytes(as: body["appid"] ?? "")
         }
+        let removed = queues.max { $0.value.backlog < $1.value.backlog }?.key
         if let removed, client.mayUse(removed.app) { return removed }
         throw APIError(.notFound, .subscriberUnknown(of: try app.get().id))
     }

@@ -1,6 +1,8 @@
 import FoundationEssentials
 import KeeperConfiguration
+import KeeperCore
 import Synchronization
+import Threads
 
 /// Reconciles the inbox with Redis by checking offered rows and offering the rest.
 ///
@@ -11,10 +13,12 @@ final class Relay: Sendable {
     private static let offerBatchSize = 100
     /// How long to back off after a queue rejects events, so that a large backlog does not overload Redis.
     private static let fullQueueBackoff = Duration.seconds(3)
+    private static let lockTimeout = Duration.seconds(3)
 
     private let store: EventStore
     private let directory: CurrentDirectory
     private let rejectedAt = Mutex<[Subscriber.ID: ContinuousClock.Instant]>([:])
+    private let lock = ConcurrencyLimiter(limit: 1)
 
     init(store: EventStore, directory: CurrentDirectory) {
         self.store = store
@@ -27,7 +31,7 @@ final class Relay: Sendable {
     /// Handles every row that is due.
     /// - Parameter unreadable: The subscribers with an entry that cannot be decrypted. Their events are sent again.
     func reconcile(unreadable: Set<Subscriber.ID>) async {
-        while !Task.isCancelled, await checkBatch(unreadable: unreadable) {}
+        while !Task.isCancelled, await withLock({ await checkBatch(unreadable: unreadable) }) == true {}
 
         guard store.acceptingQueue != nil, let due = try? await store.inbox.subscribersWithDueEvents() else {
             return rejectedAt.withLock { $0 = [:] }
@@ -36,6 +40,18 @@ final class Relay: Sendable {
             let hasTakenAll = await offerDueRows(of: subscriber)
             rejectedAt.withLock { $0[subscriber] = hasTakenAll ? nil : .now }
         }
+    }
+
+    /// Like `Inbox.discard`, but never during a check or another discard, which would falsify the count.
+    func discard(_ subscriber: Subscriber.ID) async throws -> Int {
+        let count = try await withLock { try await store.inbox.discard(subscriber) }
+        guard let count else { throw StoreError.timedOut }
+        return count
+    }
+
+    /// Returns nil if the lock does not become free in time.
+    private func withLock<Value, Failure>(_ body: () async throws(Failure) -> Value) async throws(Failure) -> Value? {
+        try await lock.run(for: "inbox", before: .now + Self.lockTimeout, operation: body)
     }
 
     /// Returns whether more rows may be due.
