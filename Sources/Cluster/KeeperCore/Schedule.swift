@@ -232,6 +232,8 @@ package struct Schedule: Equatable, Sendable {
 
     /// The minimum time between two probes that reports cause, because probes have a quota.
     static let probeSpacing = Duration.seconds(2)
+    /// How often a reported token's probe is retried without another report.
+    static let maxRechecks = 4
     /// A token counts as unchecked after this many consecutive failed probes, unless a fetch can check it instead.
     static let failedProbesBeforeAlarm = 2
     /// The average time between routine checks of different apps.

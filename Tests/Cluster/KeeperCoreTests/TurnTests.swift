@@ -87,6 +87,22 @@ import Testing
         }
     }
 
+    @Test func `the turns start over after a success, even if it returned the same token`() {
+        let cluster = SimulatedCluster([.wecom], schedules: [Schedule(), Schedule()])
+        let failing = cluster.leader
+        let healthy = cluster.follower
+        cluster.run(for: 6800)
+        failing.failingFetches[.wecom] = .rejected(Rejection(errcode: 40125, .stop))
+        cluster.runUntil { healthy.isLeader }
+        cluster.run(for: 70)
+
+        healthy.failingFetches = failing.failingFetches
+        cluster.revokeAndReport(.wecom)
+        cluster.runUntil { failing.isLeader }
+        healthy.failingFetches = [:]
+        #expect(cluster.time { cluster.serves(.wecom) } < 30)
+    }
+
     // MARK: The lease comes to rest
 
     @Test(arguments: [CallOutcome.unknown(.timeout), .rejected(Rejection(errcode: 40125, .stop))], [1, 20])

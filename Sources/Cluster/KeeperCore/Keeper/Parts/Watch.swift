@@ -41,7 +41,7 @@ struct Watch {
 
     /// When to retry a reported token's probe: after 2, 4, 8 and 16 s, and then only routinely.
     var nextRecheck: Instant {
-        guard hasUncheckedReport, let lastProbeEnd, (1...4).contains(failedProbes) else { return .never }
+        guard hasUncheckedReport, let lastProbeEnd, failedProbes <= Schedule.maxRechecks else { return .never }
         return lastProbeEnd + .seconds(1 << failedProbes)
     }
 
