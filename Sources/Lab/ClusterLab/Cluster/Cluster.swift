@@ -1,3 +1,4 @@
+import CurlClient
 package import WeChatSimulator
 
 /// A cluster of real `wxkeeper` processes on this machine, with its own Redis, load balancers and simulated WeChat.
@@ -118,14 +119,13 @@ package struct Cluster: Sendable {
         }
     }
 
-    /// Revokes the app's token at WeChat, reports it until every node has replaced it, and returns the new token.
+    /// Revokes the app's token at WeChat, reports it, and returns the new token once every node has it.
     @discardableResult
     package func replaceToken(of app: String) async throws -> String {
         let old = wechat.token(of: app)
         wechat.revoke(app)
-        try await eventually("the token for \(app) is replaced", every: .milliseconds(200)) {
-            try await leader().http.report(old, of: app)
-            return wechat.token(of: app) != old
+        try await eventually("the leader accepts a report for \(app)", every: .milliseconds(200)) {
+            try await leader().http.report(old, of: app).status == 200
         }
         return try await token(of: app, after: old)
     }
@@ -138,9 +138,8 @@ package struct Cluster: Sendable {
         let old = wechat.token(of: app)
         wechat.revoke(app)
         try await runningNodes.concurrentMap { node in
-            try await eventually("node \(node.name) replaces the token for \(app)", every: .milliseconds(200)) {
-                let response = try await node.http.report(old, of: app)
-                return wechat.isAlive(response["access_token"] ?? "")
+            try await eventually("node \(node.name) accepts a report for \(app)", every: .milliseconds(200)) {
+                try await node.http.report(old, of: app).status == 200
             }
         }
         return try await token(of: app, after: old)

@@ -79,10 +79,8 @@ extension Drill {
             recorder.note(tokenIsRevoked)
             cluster.wechat.revoke(targetApp)
             // The old leader gets no report, so it has no reason to doubt its token.
-            try await eventually("the token is replaced", every: .milliseconds(500)) {
-                try await successor.http.report(token, of: targetApp)
-                return cluster.wechat.token(of: targetApp) != token
-            }
+            try await successor.http.report(token, of: targetApp)
+            try await eventually("the token is replaced") { cluster.wechat.token(of: targetApp) != token }
             await recorder.run(.dropInRead(of: targetApp, in: cluster), for: faultDuration)
         }
     }

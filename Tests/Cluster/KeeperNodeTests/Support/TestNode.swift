@@ -41,9 +41,7 @@ struct TestNode {
         return try await service.history(of: nil, limit: 50)
     }
 
-    /// Revokes the token and keeps reporting it until it is replaced.
-    ///
-    /// One report may not be enough, because probe results are cached.
+    /// Revokes the token and reports it until it is replaced, because a report can time out on a busy machine.
     func replaceToken(at weChat: SimulatorServer) async throws -> Replacement {
         let old = try await waitForCredential()
         weChat.revoke(shop.rawValue)
