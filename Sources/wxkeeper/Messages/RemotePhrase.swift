@@ -61,9 +61,7 @@ package enum RemotePhrase {
     // MARK: refresh and step-down
 
     package static let newToken = Localized(en: "Fetched a new token", zh: "已获取新 token")
-    package static let tokenStillValid = Localized(en: "WeChat still accepts the token", zh: "当前 token 仍然有效")
     package static let sameToken = Localized(en: "WeChat returned the same token", zh: "微信返回的仍是原来的 token")
-    package static let newerToken = Localized(en: "There is already a newer token", zh: "已经有更新的 token")
 
     package static func refreshResult(_ outcome: Localized, secondsLeft: Int) -> Localized {
         Localized(en: "\(outcome). It expires in \(secondsLeft) s.", zh: "\(outcome)，\(secondsLeft) 秒后过期。")

@@ -30,17 +30,14 @@ import WeChatSimulator
         }
     }
 
-    @Test func `the refresh command replaces the token unless the reported token is outdated`() async throws {
+    @Test func `the refresh command replaces the token`() async throws {
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
             let token = try #require(machine.wechat.token(of: appid))
 
-            try await machine.run("echo an-older-token | wxkeeper refresh \(appid) --stale -").checked()
-            #expect(machine.wechat.token(of: appid) == token)
-
             try await eventually("the forced refresh succeeds", every: .milliseconds(500)) {
-                try await machine.run("wxkeeper refresh \(appid)").output.contains(/new(er)? token/)
+                try await machine.run("wxkeeper refresh \(appid)").output.contains("new token")
             }
             #expect(machine.wechat.token(of: appid) != token)
         }
