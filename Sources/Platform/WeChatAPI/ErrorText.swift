@@ -12,19 +12,15 @@ struct ErrorText {
     private static let maxWordBytes = 23
     private static let requestIDLabel: Substring = "rid:"
 
+    let requestID: Excerpt?
     /// The words are printable ASCII, so it is safe to treat them as characters.
     private let words: [Substring]
 
     init(_ errmsg: String, hiding secret: String) {
         let text = errmsg.printable(limit: Self.maxBytes).redacting([secret])
+        // Search the redacted text, because an AppSecret looks like one of WeCom's IDs.
+        requestID = WeChatReply.requestID(in: text).map { Excerpt($0) }
         words = text.split { " ,;".contains($0) }
-    }
-
-    /// The ID that WeChat support needs to find the request.
-    var requestID: Excerpt? {
-        guard let labelIndex = words.firstIndex(of: Self.requestIDLabel) else { return nil }
-        guard let id = words[(labelIndex + 1)...].first, Self.isRequestID(id) else { return nil }
-        return Excerpt(String(id))
     }
 
     /// The first IP address in the text.
@@ -38,12 +34,6 @@ struct ErrorText {
         let plainWords = words.prefix { $0 != Self.requestIDLabel }.compactMap(Self.plainWord)
         guard !plainWords.isEmpty else { return nil }
         return Excerpt(plainWords.joined(separator: " "))
-    }
-
-    /// Whether the word is three groups of eight hexadecimal digits.
-    private static func isRequestID(_ word: Substring) -> Bool {
-        let groups = word.split(separator: "-", omittingEmptySubsequences: false)
-        return groups.count == 3 && groups.allSatisfy { [UInt8](hex: $0)?.count == 4 }
     }
 
     private static func isAddress(_ word: Substring) -> Bool {

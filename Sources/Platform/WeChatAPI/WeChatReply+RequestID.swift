@@ -5,11 +5,13 @@ extension WeChatReply {
     private static let requestIDBytes = 20...64
 
     /// The ID that WeChat or WeCom support needs to find a failed request.
-    ///
-    /// WeChat writes `rid: 6aac005a-01bfdbee-79769285`, and WeCom writes `hint: [1576065934_28_e0fae07666aa6463]`. Only
-    /// IDs in these formats are extracted. Unlike `ErrorText`, this is cheap enough for every call.
     package var requestID: String? {
         guard errcode != 0, let errmsg = members.string("errmsg") else { return nil }
+        return Self.requestID(in: errmsg)
+    }
+
+    /// Extracts WeChat's `rid: 6aac005a-01bfdbee-79769285` or WeCom's `hint: [1576065934_28_e0fae07666aa6463]`.
+    static func requestID(in errmsg: String) -> String? {
         let text = Array(errmsg.utf8.suffix(Self.maxErrmsgBytes))
         guard let start = Self.end(of: "rid: ", in: text) ?? Self.end(of: "hint: [", in: text) else { return nil }
         let word = text[start...].prefix { $0.isAlphanumeric || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "_") }

@@ -164,6 +164,19 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         #expect(text.contains("40125), rid 6500aaaa-1111bbbb-2222cccc"))
     }
 
+    @Test func `a rejection includes WeCom's hint`() async throws {
+        let errmsg = "invalid credential, hint: [1576065934_28_e0fae07666aa6463], from ip: 203.0.113.7"
+        let failure = try await rejection(errcode: 40001, errmsg: errmsg).failure
+
+        #expect(failure.weChatError?.requestID?.text == "1576065934_28_e0fae07666aa6463")
+    }
+
+    @Test func `a request id never includes the secret`() async throws {
+        let failure = try await rejection(errcode: 40001, errmsg: "hint: [1576065934_\(secret)]").failure
+
+        #expect(failure.weChatError?.requestID == nil)
+    }
+
     @Test func `an unknown errcode quotes WeChat's errmsg with the secret redacted`() async throws {
         let text = try await rejection(errcode: 12345, errmsg: "bad \(secret)").failure.message.text()
 
