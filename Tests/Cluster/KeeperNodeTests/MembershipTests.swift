@@ -33,16 +33,18 @@ struct MembershipTests {
         #expect(roster.entries[NodeName("0")] == nil)
     }
 
-    @Test func `a jump of the store's clock is not enough to lose a node`() {
+    @Test(arguments: [(MemberStatus.State.up, false), (.stopped, false), (.lost, true), (.unknown, true)])
+    func `a silent node is recorded as lost only if the view keeps saying so`(state: MemberStatus.State, isLost: Bool) {
         var membership = Membership(roster: Roster(), storeOffset: .zero)
         membership.roster.register(b, as: .running, at: .origin)
         var node = NodeState(me: a)
         node.isStoreReachable = true
         node.confirmedAt = .origin
         node.heartbeats = [SeenMember(b, silence: .seconds(3600))]
+        node.view = ClusterView(of: a.name, members: [MemberStatus(b, state: state)])
 
         #expect(membership.observe(node, at: .seconds(10)) == [])
-        #expect(membership.observe(node, at: .seconds(13)) == [.nodeLost(b.name)])
+        #expect(membership.observe(node, at: .seconds(13)) == (isLost ? [.nodeLost(b.name)] : []))
     }
 
     @Test(arguments: [true, false])

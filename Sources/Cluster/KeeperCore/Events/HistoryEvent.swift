@@ -10,7 +10,7 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
 
     /// A process ended without shutting down.
     case nodeCrashed(NodeName)
-    /// A node has stopped sending heartbeats, for an unknown reason.
+    /// A node neither sends heartbeats nor responds, for an unknown reason.
     case nodeLost(NodeName)
     case nodeRemoved(NodeName, by: String)
 

@@ -94,9 +94,14 @@ final class MemberMonitor: Sendable {
         target.unqueuedEvents = unqueuedEvents.withLock { $0[name] } ?? target.unqueuedEvents
         guard target.unqueuedEvents == 0 || isForced else { throw .holdsEvents(count: target.unqueuedEvents) }
 
-        let result = await enqueue { [self] in
+        let result = await enqueue { [self, target] in
             await commit { membership in
-                let isRemoved = membership.roster.remove(name, at: clock.now + membership.storeOffset)
+                let time = clock.now + membership.storeOffset
+                // The roster records a loss a little later than the view shows it.
+                if target.state == .lost, membership.roster.contains(target.member) {
+                    membership.roster.recordLoss(of: name, lastSeenAt: time)
+                }
+                let isRemoved = membership.roster.remove(name, at: time)
                 return isRemoved ? [.nodeRemoved(name, by: client)] : []
             }
         }

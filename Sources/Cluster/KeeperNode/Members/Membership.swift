@@ -1,12 +1,10 @@
 import Basics
 import KeeperCore
 
-/// Keeps the shared `Roster` up to date: registers this process, and records crashes and missing heartbeats.
+/// Keeps the shared `Roster` up to date: registers this process, and records crashes and losses.
 struct Membership {
-    /// After this much silence, we time the rest of `Schedule.missingAfter` on our own clock.
-    ///
-    /// The store alone cannot tell, because every node looks silent after an outage, data loss or a clock jump.
-    private static let suspectAfter = Duration.seconds(2)
+    /// How long a running node may take to show up, for example after the store has lost its data.
+    private static let gracePeriod = Duration.seconds(2)
 
     var roster: Roster
     /// How far the store's clock is ahead of ours.
@@ -17,7 +15,7 @@ struct Membership {
     var hasRegistered = false
 
     private var firstHeartbeatAt: Instant?
-    private var silentSince: [Incarnation: Instant] = [:]
+    private var absentSince: [Incarnation: Instant] = [:]
 
     init(roster: Roster, storeOffset: Duration) {
         self.roster = roster
@@ -55,7 +53,7 @@ struct Membership {
         if entry.address == node.me.address { return false }
 
         guard let firstHeartbeatAt else { return true }
-        return !node.isConfirmed(since: firstHeartbeatAt + Self.suspectAfter)
+        return !node.isConfirmed(since: firstHeartbeatAt + Self.gracePeriod)
     }
 
     private mutating func recordCrashes(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
@@ -69,21 +67,22 @@ struct Membership {
         return events
     }
 
+    /// Records the members that the view has shown as lost or unknown throughout the grace period.
     private mutating func recordLosses(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
-        let previous = silentSince
-        silentSince = [:]
+        let previous = absentSince
+        absentSince = [:]
         // A node with the wrong secret is never confirmed, and cannot read the heartbeats.
         guard node.isStoreReachable, node.confirmedAt != nil else { return [] }
 
-        let alive = node.heartbeats.filter { $0.silence < Self.suspectAfter }.map(\.member.name) + [node.me.name]
         var events: [HistoryEvent] = []
-        for (name, entry) in roster.entries where entry.phase == .running && !alive.contains(name) {
-            let since = previous[entry.incarnation] ?? now - Self.suspectAfter
-            if now - since < Schedule.missingAfter {
-                silentSince[entry.incarnation] = since
+        for status in node.view.members where status.state == .lost || status.state == .unknown {
+            guard let entry = roster.entries[status.name], entry.phase == .running else { continue }
+            let since = previous[entry.incarnation] ?? now
+            if now - since < Self.gracePeriod {
+                absentSince[entry.incarnation] = since
             } else {
-                roster.recordLoss(of: name, lastSeenAt: since + storeOffset)
-                events.append(.nodeLost(name))
+                roster.recordLoss(of: status.name, lastSeenAt: since + storeOffset)
+                events.append(.nodeLost(status.name))
             }
         }
         return events

@@ -125,7 +125,7 @@ extension HistoryEvent {
         case .nodeCrashed:
             Localized(en: "its process ended without a clean shutdown", zh: "进程没有正常退出")
         case .nodeLost:
-            Localized(en: "it has crashed, is hung or cannot reach Redis", zh: "可能已崩溃、卡死或连不上 Redis")
+            Localized(en: "it has crashed, is hung or is cut off", zh: "可能已崩溃、卡死或网络中断")
         case .resigned(let resignation):
             resignation.reason
         case .fetched(_, let cause, _), .fetchFailed(_, let cause, _, _):

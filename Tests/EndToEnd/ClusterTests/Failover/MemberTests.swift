@@ -24,6 +24,19 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a node can be removed as soon as it is shown as lost`() async throws {
+        try await withCluster {
+            $0.nodes = 2
+        } do: { cluster in
+            try await cluster.waitForHeartbeats()
+            let survivor = cluster.nodes[0].http
+            await cluster.nodes[1].kill()
+            try await eventually(survivor, shows: #""state":"lost""#)
+
+            #expect(try await survivor.post("/operate/remove-node", ["node": "b"]).status == 200)
+        }
+    }
+
     @Test func `a node that restarts without Redis is not mistaken for a stopped one`() async throws {
         try await withCluster {
             $0.nodes = 2
