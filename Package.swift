@@ -170,10 +170,11 @@ let folders: KeyValuePairs<String, [Target]> = [
         .target(
             name: "TokenAPI",
             dependencies: [
-                "Alarms", "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
-                "Storage", "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore, .logging,
+                "Alarms", "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
+                "Localization", "Storage", "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore, .logging,
             ]
         ),
+        .target(name: "Drills", dependencies: ["Basics", "CurlClient", "KeeperCore", "Localization", .unixSignals]),
     ],
 
     // The optional features.
@@ -213,8 +214,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         .target(
             name: "Console",
             dependencies: [
-                "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
-                "Localization", "Storage", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore,
+                "Basics", "HTTPServer", "KeeperConfiguration", "Localization", .httpTypes, .hummingbird,
+                .hummingbirdCore,
             ],
             resources: [
                 .embedInCode("Page/page.html"),
@@ -250,7 +251,6 @@ let folders: KeyValuePairs<String, [Target]> = [
                 .embedInCode("Page/Views/overview.js"),
             ]
         ),
-        .target(name: "Drills", dependencies: ["Basics", "CurlClient", "KeeperCore", "Localization", .unixSignals]),
     ],
 
     // The wiring and the commands.
@@ -266,9 +266,9 @@ let folders: KeyValuePairs<String, [Target]> = [
         .executableTarget(
             name: "wxkeeper",
             dependencies: [
-                "Admin", "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "CLinux", "Console", "CurlClient",
-                "Drills", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
-                "KeeperServer", "KeeperStore", "Localization", "RedisClient", "Storage", "Threads",
+                "Admin", "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "CLinux", "CurlClient", "Drills",
+                "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
+                "KeeperServer", "KeeperStore", "Localization", "RedisClient", "Storage", "Threads", "TokenAPI",
                 "WeChatAPI", .argumentParser, .logging, .nioCore, .nioPosix, .serviceLifecycle, .unixSignals,
             ],
             plugins: ["CommitPlugin"]
@@ -316,10 +316,10 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(
             name: "ServerFixtures",
             dependencies: [
-                "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "Console", "CurlClient", "HTTPServer",
+                "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "CurlClient", "HTTPServer",
                 "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry", "KeeperServer", "Localization",
-                "Storage", "TestSupport", "WeChatAPI", "WeChatSimulator", .logging, .nioCore, .nioEmbedded, .nioHTTP1,
-                .nioPosix, .nioSSL, .serviceLifecycle,
+                "Storage", "TestSupport", "TokenAPI", "WeChatAPI", "WeChatSimulator", .logging, .nioCore, .nioEmbedded,
+                .nioHTTP1, .nioPosix, .nioSSL, .serviceLifecycle,
             ]
         ),
         .testTarget(
@@ -397,9 +397,13 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(
             name: "TokenAPITests",
             dependencies: [
-                "Basics", "Console", "HTTPServer", "KeeperCore", "KeeperNode", "KeeperServer", "Localization",
-                "ServerFixtures", "TestSupport", "TokenAPI", "WeChatAPI",
+                "Basics", "HTTPServer", "KeeperCore", "KeeperNode", "KeeperServer", "Localization", "ServerFixtures",
+                "TestSupport", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore,
             ]
+        ),
+        .testTarget(
+            name: "DrillsTests",
+            dependencies: ["CurlClient", "Drills", "KeeperCore", "Localization", "TestSupport"]
         ),
     ],
     "Tests/Features": [
@@ -421,13 +425,9 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(
             name: "ConsoleTests",
             dependencies: [
-                "Basics", "Console", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperServer",
-                "Localization", "ServerFixtures", "Storage", "TestSupport", .httpTypes, .hummingbirdCore, .nioHTTP1,
+                "Basics", "HTTPServer", "KeeperConfiguration", "KeeperServer", "ServerFixtures", "Storage",
+                "TestSupport", .nioHTTP1,
             ]
-        ),
-        .testTarget(
-            name: "DrillsTests",
-            dependencies: ["CurlClient", "Drills", "KeeperCore", "Localization", "TestSupport"]
         ),
         .testTarget(
             name: "GatewayTests",

@@ -19,6 +19,7 @@ package enum TokenRoutes {
         let signatures = SignatureController(tokens: tokens)
         let dropIn = DropInController(tokens: tokens, passes: passes, limiter: limiter)
         let health = HealthController(node: node)
+        let status = StatusController(node: node, recorder: resources.recorder, renderQueue: resources.renderQueue)
         let operate = OperateController(
             node: node,
             tokens: tokens,
@@ -28,6 +29,7 @@ package enum TokenRoutes {
         let peers = PeerController(node: node, logger: logger)
 
         let reader = Route.Audience.client(.read)
+        let observer = Route.Audience.client(.observe)
         return [
             Route(.get, "/token", for: reader, parameters: ["appid"], read: reads.token)
                 .behind(WechatyMiddleware(dropIn: dropIn)),
@@ -59,6 +61,8 @@ package enum TokenRoutes {
             Route(.get, "/readyz", for: .anyone, parameters: ["strict"], use: health.readiness),
             Route(.get, "/health", for: .anyone, parameters: ["strict"], use: health.readiness),
             Route(.get, "/leader", for: .anyone, use: health.leadership),
+            Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status),
+            Route(.get, "/history", for: observer, parameters: ["appid", "limit"], use: status.history),
 
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),

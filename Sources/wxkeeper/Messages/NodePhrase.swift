@@ -1,6 +1,6 @@
-import Console
 import KeeperCore
 import Localization
+import TokenAPI
 
 /// The output of `wxkeeper node`.
 enum NodePhrase {

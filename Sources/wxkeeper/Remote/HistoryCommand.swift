@@ -1,9 +1,9 @@
 import ArgumentParser
 import Basics
-import Console
 import FoundationEssentials
 import KeeperStore
 import Localization
+import TokenAPI
 
 struct HistoryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Basics
-import Console
 import Localization
+import TokenAPI
 
 struct NodeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Console
 import Localization
+import TokenAPI
 
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
 import Basics
-import Console
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 import Localization
+import TokenAPI
 
 extension StatusDocument {
     /// The output of `wxkeeper status`: problems first, followed by nodes and tokens.

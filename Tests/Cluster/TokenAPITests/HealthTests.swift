@@ -1,6 +1,6 @@
-import Console
 import TestSupport
 import Testing
+import TokenAPI
 
 @testable import KeeperCore
 @testable import KeeperServer

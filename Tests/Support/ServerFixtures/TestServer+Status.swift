@@ -1,8 +1,8 @@
 import Basics
 
-@testable import Console
 @testable import KeeperCore
 @testable import KeeperServer
+@testable import TokenAPI
 
 extension TestServer {
     func status(_ query: String = "", language: String = "en") async throws -> StatusDocument {

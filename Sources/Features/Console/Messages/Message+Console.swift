@@ -1,29 +1,7 @@
 package import Localization
 
-/// Messages for operators, in the console and in responses to their commands.
+/// Messages about the console's login.
 extension Message {
-    // MARK: Health
-
-    package static let allHealthy = Message(
-        code: "healthy",
-        severity: .info,
-        summary: Localized(en: "everything is working", zh: "一切正常")
-    )
-
-    // MARK: Queries
-
-    package static func historyUnreadable(cause: Message) -> Message {
-        Message(
-            code: "history-unreadable",
-            severity: .info,
-            summary: Localized(en: "cannot read the history: \(cause)", zh: "无法读取历史记录：\(cause)"),
-            advice: Localized(en: "check the console", zh: "请查看控制台"),
-            cause: cause
-        )
-    }
-
-    // MARK: Login
-
     package static func loggedIn(client: String) -> Message {
         Message(
             code: "console-login",

@@ -6,7 +6,6 @@ import KeeperNode
 import KeeperRegistry
 import Localization
 import Storage
-import TokenAPI
 import WeChatAPI
 
 /// Builds the status document from a snapshot.

@@ -1,11 +1,11 @@
 import Basics
-import Console
 import Dispatch
 import HTTPTypes
 import HummingbirdCore
 import Localization
 import TestSupport
 import Testing
+import TokenAPI
 
 @testable import HTTPServer
 @testable import KeeperCore
