@@ -10,8 +10,6 @@ tests:
       - { series: 'wxkeeper_ready{job="w",instance="b"}', values: '1x60' }
       - { series: 'wxkeeper_leader{job="w",instance="a"}', values: '1x20 0x40' }
       - { series: 'wxkeeper_leader{job="w",instance="b"}', values: '0x21 1x39' }
-      - { series: 'wxkeeper_epoch{job="w",instance="a"}', values: '7x20 8x40' }
-      - { series: 'wxkeeper_nodes{job="w",instance="a"}', values: '3x60' }
       - { series: 'wxkeeper_alarms{job="w",instance="a",kind="no-token"}', values: '0x60' }
       - { series: 'wxkeeper_late_writes_total{job="w",instance="a"}', values: '0x60' }
       - { series: 'wxkeeper_credential_min_ttl_seconds{job="w",instance="a",type="classic"}', values: '4500-15x60' }
@@ -47,7 +45,6 @@ tests:
       - { series: 'wxkeeper_late_writes_total{job="late-write"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_terms_total{job="lease-unstable",previous_term="expired"}', values: '1x3 2 3 4 5 6x60' }
       - { series: 'wxkeeper_terms_total{job="taking-turns",previous_term="released"}', values: '1x3 2 3 4 5 6x60' }
-      - { series: 'wxkeeper_epoch{job="taking-turns"}', values: '1x3 2 3 4 5 6x60' }
       - { series: 'wxkeeper_leases_lost_total{job="leases-lost",instance="a"}', values: '0x3 5x60' }
       - { series: 'wxkeeper_alarms{job="renewal-failing",kind="renewal-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="check-failing",kind="check-failing"}', values: '0x3 1x60' }

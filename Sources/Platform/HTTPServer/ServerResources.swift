@@ -1,7 +1,5 @@
 import Alarms
 import Basics
-import Certificates
-import FoundationEssentials
 package import KeeperConfiguration
 package import Logging
 package import Storage
@@ -61,8 +59,5 @@ extension ServerResources: MetricsSource {
         }
         metrics.add("requests_total", "Requests from programs, and whether they were served.", samples: requests)
         metrics.add("connections", "Open connections.", connections.count)
-
-        let certificateSecondsLeft = tls.map { $0.identity.expiry - Date.now.unixSeconds }
-        metrics.add("certificate_ttl_seconds", "Time until the TLS certificate expires.", certificateSecondsLeft)
     }
 }

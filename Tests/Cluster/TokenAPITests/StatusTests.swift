@@ -155,6 +155,18 @@ import TokenAPI
         }
     }
 
+    @Test func `every metric is documented or used by an alert or the dashboard`() async throws {
+        let files = ["docs/reference/operating.md", "deploy/prometheus/alerts.yml", "deploy/grafana/wxkeeper.json"]
+        let text = try files.map { try readFile("\(repositoryPath)/\($0)") }.joined()
+        let used = text.matches(of: /wxkeeper_[a-z_]+/).map { $0.output.replacing(/_bucket$/, with: "") }
+
+        try await TestServer.with { node in
+            let metrics = try await node.get("/metrics", key: "watcher-key").body
+            let names = metrics.matches(of: /TYPE (\w+)/).map { $0.1 }
+            #expect(Set(names).subtracting(used) == [])
+        }
+    }
+
     @Test func `the metrics include everything that the alerts and the dashboard use`() async throws {
         try await TestServer.with { node in
             node.failFetch(for: "wx1", losingToken: false)

@@ -47,8 +47,6 @@ package enum Notice: Hashable, Sendable {
         package var credentialID: CredentialID
         package var cause: FetchCause
         package var failure: FetchFailure
-        /// Whether WeChat may have retired the current token despite the failure.
-        package var mayHaveRotated: Bool
         /// The number of consecutive failed calls, including this one.
         package var failureCount: Int
         /// The minimum delay before the next call.

@@ -141,7 +141,7 @@ extension CredentialKeeper {
         _ context: inout NodeContext
     ) {
         let backoff = backOff(after: failure, of: fetch, reaction: reaction, context)
-        reportFailure(of: fetch, backoff, mayHaveRotated: false, &context)
+        reportFailure(of: fetch, backoff, &context)
         if let callID = fetch.callID {
             close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)
         }
@@ -163,7 +163,7 @@ extension CredentialKeeper {
         if let doubtSince = liveness.doubtSince, doubtSince < fetch.startedAt {
             retry.endTurn()
         }
-        reportFailure(of: fetch, backoff, mayHaveRotated: true, &context)
+        reportFailure(of: fetch, backoff, &context)
         limiter.count(fetch.cause, at: context.now)
 
         // If this process was paused during the call, its successor may have fetched a token since then. That token is
@@ -189,17 +189,11 @@ extension CredentialKeeper {
         return retry.backOff(for: pause, after: failure, reaction: reaction, cause: fetch.cause, context)
     }
 
-    private func reportFailure(
-        of fetch: Fetch,
-        _ backoff: Retry.Backoff,
-        mayHaveRotated: Bool,
-        _ context: inout NodeContext
-    ) {
+    private func reportFailure(of fetch: Fetch, _ backoff: Retry.Backoff, _ context: inout NodeContext) {
         let failed = Notice.FailedFetch(
             credentialID: id,
             cause: fetch.cause,
             failure: backoff.failure,
-            mayHaveRotated: mayHaveRotated,
             failureCount: retry.failureCount,
             retryAfter: backoff.until - context.now
         )

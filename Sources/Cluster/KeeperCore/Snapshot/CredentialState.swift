@@ -132,7 +132,6 @@ package struct CredentialState: Equatable, Sendable {
             left: remainingLifetime(at: now),
             lifetime: credential?.lifetime,
             age: credential.map { now - $0.fetchedAt },
-            isInDoubt: showsDoubt(at: now),
             lastFailure: lastFailure,
             nextAttempt: nextAttempt.map { ($0 - now).atLeastZero },
             rotationsToday: now < rotationPeriodEnd ? rotations : 0,

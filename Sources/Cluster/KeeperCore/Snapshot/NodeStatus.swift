@@ -39,8 +39,6 @@ package struct CredentialStatus: Equatable, Sendable {
     package var lifetime: Duration?
     /// The time since it was fetched.
     package var age: Duration?
-    /// Whether the credential is dead or may have been replaced.
-    package var isInDoubt: Bool
     /// Why the last call failed.
     package var lastFailure: FetchFailure?
     /// The time until the next call.
@@ -66,7 +64,6 @@ extension CredentialStatus {
             condition: .healthy,
             version: 0,
             epoch: 0,
-            isInDoubt: false,
             rotationsToday: 0
         )
     }

@@ -29,17 +29,12 @@ package struct NodeMetrics: Sendable {
     package private(set) var lostLeases = 0
     package private(set) var ticks = Histogram()
     package private(set) var failedTicks = 0
-    package private(set) var storeReplacements = 0
-    /// The credentials that were written back after the store had lost them.
-    package private(set) var restorations = 0
 
     // WeChat.
 
     /// The calls that returned a new credential.
     package private(set) var fetches = LabeledCounter<FetchCause>()
     package private(set) var failedFetches = 0
-    /// The failed fetches that may still have replaced a token.
-    package private(set) var possibleRotations = 0
     package private(set) var earlyDeaths = 0
     package private(set) var storedLate = 0
     package private(set) var calls = Histogram()
@@ -61,22 +56,15 @@ package struct NodeMetrics: Sendable {
             terms.increment(previousEnd)
         case .lostLease:
             lostLeases += 1
-        case .storeReplaced:
-            storeReplacements += 1
-        case .restored:
-            restorations += 1
         case .fetched(_, let credential, _):
             fetches.increment(credential.cause)
-        case .fetchFailed(let fetch):
+        case .fetchFailed:
             failedFetches += 1
-            if fetch.mayHaveRotated {
-                possibleRotations += 1
-            }
         case .diedEarly:
             earlyDeaths += 1
         case .storedLate:
             storedLate += 1
-        case .resigned, .follows, .foundDead, .storeFailed, .storeRecovered, .clockJumped:
+        case .resigned, .follows, .foundDead, .storeFailed, .storeRecovered, .storeReplaced, .restored, .clockJumped:
             break
         }
     }

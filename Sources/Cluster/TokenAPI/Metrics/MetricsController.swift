@@ -11,7 +11,7 @@ package import KeeperNode
 package struct MetricsController: Sendable {
     /// The `apps` parameter, which selects the credentials that get their own series.
     private enum Scope: String, CaseIterable {
-        /// The unhealthy credentials that expire first. Listing everything would create 50,000 series for 10,000 apps.
+        /// The unhealthy credentials that expire first. Listing everything would create 30,000 series for 10,000 apps.
         case unhealthy
         case all
     }

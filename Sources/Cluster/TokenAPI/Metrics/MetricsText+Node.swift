@@ -13,14 +13,8 @@ extension MetricsText {
         add("info", "Always 1, labeled with the node's name.", by: "node", [health.node: 1])
         add("ready", "Whether this node is ready to receive traffic.", flag: health.isReady)
         add("leader", "Whether this node is the leader.", flag: health.role == .leader)
-        add("epoch", "The current term.", health.epoch)
-        add("redis_reachable", "Whether Redis responded to the last heartbeat.", flag: health.isStoreReachable)
         add("stale", "Whether this node cannot confirm that it is up to date.", flag: health.isStale)
-        add("apps", "Configured apps.", health.appCount)
-        add("apps_unhealthy", "Apps whose token or ticket needs attention.", health.unhealthyAppCount)
-        add("uptime_seconds", "Time since this node started.", status.uptime.inSeconds)
         add("sync_age_seconds", "Time since Redis last confirmed this node's data.", health.syncAge?.inSeconds)
-        add("lease_ttl_seconds", "Time left on the leader's lease.", health.leaseLeft?.inSeconds)
 
         let faults = NodeFault.allCases.map { Sample(["fault": $0.rawValue], health.faults.contains($0) ? 1 : 0) }
         add("fault", "Whether this node has a fault.", samples: faults)
@@ -29,7 +23,6 @@ extension MetricsText {
     mutating func addMembers(_ members: [MemberStatus]) {
         let upFlags = members.map { Sample(["member": $0.name.rawValue], $0.state == .up ? 1 : 0) }
         let crashes = members.map { Sample(["member": $0.name.rawValue], $0.crashAges.count) }
-        add("nodes", "Members that are up.", members.count { $0.state == .up })
         add("member_up", "Whether a member is up, rather than stopped, lost or unknown.", samples: upFlags)
         add("member_crashes", "A member's crashes in the last hour.", samples: crashes)
     }
@@ -63,7 +56,7 @@ extension MetricsText {
         )
     }
 
-    /// Adds five series for each of the credentials.
+    /// Adds three series for each of the credentials.
     mutating func addDetails(of credentials: [CredentialStatus], appName: (CredentialID) -> String?) {
         for gauge in CredentialGauge.all {
             let samples = credentials.map { credential in
@@ -79,30 +72,16 @@ extension MetricsText {
     }
 
     mutating func addCounters(of counts: NodeMetrics) {
-        add("ticks_total", "Heartbeats sent to storage to renew or check the lease.", counts.ticks.count)
         add("ticks_failed_total", "Failed heartbeats.", counts.failedTicks)
         add("terms_total", "Terms won, by how the previous one ended.", by: "previous_term", counts.terms.counts)
         add("leases_lost_total", "Leases lost without being released.", counts.lostLeases)
-        add("redis_replacements_total", "Times Redis was restarted, replaced or flushed.", counts.storeReplacements)
-        add("restorations_total", "Credentials written back after Redis lost them.", counts.restorations)
 
         add(
             "refresh_requests_total",
             "Invalid-token reports and forced refreshes received by this node. Most need no fetch.",
             counts.refreshWaits.count
         )
-        add(
-            "fetches_succeeded_total",
-            "New tokens and tickets fetched for any cause: the sum of rotations_total.",
-            counts.fetches.total
-        )
-        add(
-            "fetches_failed_total",
-            "Failed fetches, whether scheduled or requested by a caller.",
-            counts.failedFetches
-        )
         add("rotations_total", "New tokens and tickets, by cause.", by: "cause", counts.fetches.counts)
-        add("possible_rotations_total", "Failed fetches that may have replaced a token.", counts.possibleRotations)
         add("late_writes_total", "Tokens that arrived too late to be stored.", counts.storedLate)
         add("external_rotations_total", "Tokens invalidated early from outside the cluster.", counts.earlyDeaths)
 
@@ -143,9 +122,6 @@ private struct CredentialGauge {
         CredentialGauge(name: "credential_ttl_seconds", help: "Time until the credential expires, or 0 if missing.") {
             Int($0.secondsLeft)
         },
-        CredentialGauge(name: "credential_in_doubt", help: "Whether the credential is invalid or possibly replaced.") {
-            $0.isInDoubt ? 1 : 0
-        },
         CredentialGauge(
             name: "credential_errcode",
             help: "WeChat's last errcode: 0 after a success, -1 if there was no response."
@@ -155,9 +131,6 @@ private struct CredentialGauge {
         },
         CredentialGauge(name: "credential_external_rotations", help: "Times the credential was invalidated early.") {
             $0.externalRotations?.count ?? 0
-        },
-        CredentialGauge(name: "credential_rotations_today", help: "Renewals in the current 24-hour window.") {
-            $0.rotationsToday
         },
     ]
 

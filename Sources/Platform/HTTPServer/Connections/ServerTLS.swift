@@ -15,7 +15,7 @@ final class ServerTLS: Sendable {
         current = Mutex(Current(identity: identity, context: try identity.makeServerContext()))
     }
 
-    var identity: TLSIdentity { current.withLock { $0.identity } }
+    private var identity: TLSIdentity { current.withLock { $0.identity } }
     var context: NIOSSLContext { current.withLock { $0.context } }
 
     /// Switches to a new identity.
