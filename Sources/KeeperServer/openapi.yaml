@@ -1043,7 +1043,7 @@ components:
       type: object
       required: [code, level, summary, apps, app_count]
       properties:
-        code: { type: string }
+        code: { type: string, description: "The alarm's name, or `in-doubt` for a token that may have been replaced." }
         level: { $ref: "#/components/schemas/Level" }
         subject: { type: string, description: "What it is about besides its apps, such as an API path or a subscriber." }
         errcode: { type: integer }

@@ -50,6 +50,7 @@ tests:
       - { series: 'wxkeeper_alarms{job="check-failing",kind="check-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_fault{job="degraded",fault="wechat"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_fault{job="not-allowed",fault="address"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="peer-unreachable",kind="peer-unreachable"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_member_up{job="node-missing",member="b"}', values: '1x3 0x60' }
       - { series: 'wxkeeper_stale{job="node-missing"}', values: '0x64' }
@@ -93,6 +94,7 @@ tests:
           - { labels: '{job="duplicate-node-name"}', value: 1 }
           - { labels: '{job="no-token"}', value: 1 }
           - { labels: '{job="degraded"}', value: 1 }
+          - { labels: '{job="not-allowed"}', value: 1 }
           - { labels: '{job="peer-unreachable"}', value: 1 }
           - { labels: '{job="node-missing"}', value: 1 }
           - { labels: '{job="node-not-ready"}', value: 1 }
@@ -115,11 +117,12 @@ tests:
           - { labels: '{alertname="WxkeeperRenewalFailing",job="renewal-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCheckFailing",job="check-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperExternalRotation",job="external-rotation",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperNodeDegraded",job="degraded",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperNodeCannotReachWeChat",job="degraded",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperNodeAddressRejected",job="not-allowed",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperPeerUnreachable",job="peer-unreachable",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeMissing",job="node-missing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeCrashing",job="node-crashing",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperNodeNotReady",job="node-not-ready",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperNotReady",job="node-not-ready",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperAppsDiffer",job="apps-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperReloadFailed",job="reload-failed",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperClientsDiffer",job="clients-differ",severity="warning"}', value: 1 }

@@ -189,13 +189,21 @@ groups:
           description: wxkeeper node list shows which. Read their logs, and check their memory limits.
           runbook: docs/guides/alarms.md
 
-      - alert: WxkeeperNodeDegraded
-        # Redis has its own alert.
-        expr: wxkeeper_fault{fault!="redis"} == 1
+      - alert: WxkeeperNodeCannotReachWeChat
+        expr: wxkeeper_fault{fault="wechat"} == 1
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: 'The node at {{ $labels.instance }} has a {{ $labels.fault }} fault'
+          summary: 'The node at {{ $labels.instance }} cannot reach WeChat'
+          description: Run wxkeeper check --live on that node.
+          runbook: docs/reference/operating.md#degraded-nodes
+
+      - alert: WxkeeperNodeAddressRejected
+        expr: wxkeeper_fault{fault="address"} == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The node at {{ $labels.instance }} has an IP address that WeChat rejects'
           description: Run wxkeeper check --live on that node.
           runbook: docs/reference/operating.md#degraded-nodes
 
@@ -208,7 +216,7 @@ groups:
           description: Reports may not reach the leader. The console shows the address and the cause.
           runbook: docs/guides/alarms.md
 
-      - alert: WxkeeperNodeNotReady
+      - alert: WxkeeperNotReady
         expr: wxkeeper_ready == 0
         for: 2m
         labels: { severity: warning }

@@ -21,8 +21,8 @@ package struct Alarm: Hashable, Sendable {
         }
     }
 
-    /// The name reported to monitoring systems.
-    package let kind: String
+    /// The alarm's name in the metrics, the webhook, `/status` and the log.
+    package var kind: String { message.code }
     package var subject: Subject
     /// Alarms about different apps are reported together if their kinds and messages are equal.
     package private(set) var message: Message
@@ -57,9 +57,8 @@ package struct Alarm: Hashable, Sendable {
 
     /// Creates an alarm.
     ///
-    /// `kind` defaults to the message's code.
-    ///
     /// - Parameters:
+    ///   - kind: Replaces the message's code, for an alarm that has several messages.
     ///   - credentialID: The affected token or ticket. The alarm clears when its app is removed.
     ///   - name: See `Subject.name`.
     package init(
@@ -69,10 +68,10 @@ package struct Alarm: Hashable, Sendable {
         name: String? = nil,
         isUrgent: Bool = false
     ) {
-        self.kind = kind ?? message.code
         self.message = message
+        self.message.code = kind ?? message.code
         self.isUrgent = isUrgent
-        subject = Subject(topic: self.kind, credentialID: credentialID, name: name)
+        subject = Subject(topic: self.message.code, credentialID: credentialID, name: name)
     }
 
     /// The token or ticket, or nil if the alarm is about something else.

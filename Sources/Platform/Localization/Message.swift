@@ -9,9 +9,8 @@ package struct Message: Error, Localizable, Hashable, Codable, Sendable {
 
     /// Identifies the message in the log and in `/status`.
     ///
-    /// Do not change a code, because users search and alert on it. It identifies the text, so it can differ from the
-    /// `Alarm.kind`.
-    package let code: String
+    /// Do not change a code, because users search and alert on it. In an alarm, it is the alarm's name.
+    package var code: String
     package let severity: Severity
     /// What happened, without a full stop.
     package var summary: Localized

@@ -33,7 +33,7 @@ import TokenAPI
             for path in ["/livez", "/readyz", "/leader", "/health"] {
                 #expect(try await node.get(path).status == 503)
             }
-            #expect(try await node.status().problems.first?.code == "not-ready.stuck")
+            #expect(try await node.status().problems.first?.code == "not-ready")
         }
     }
 

@@ -60,6 +60,16 @@ import TokenAPI
         }
     }
 
+    @Test func `an alarm has the same name in the status and in the metrics`() async throws {
+        try await TestServer.with { node throws in
+            node.fake.with { $0.snapshot.node.storeRejection = .redis(.outOfMemory) }
+            let name = try #require(try await node.status().problems.first?.code)
+
+            let metrics = try await node.get("/metrics", key: "watcher-key").body
+            #expect(metrics.contains(#"wxkeeper_alarms{kind="\#(name)"} 1"#))
+        }
+    }
+
     @Test func `apps that were rejected for different addresses are reported separately`() async throws {
         try await TestServer.with { node in
             node.failFetch(for: "crm", losingToken: true, address: "203.0.113.1")

@@ -7,7 +7,7 @@ extension Alarm {
     ///
     /// - Parameter isAppStopped: Whether the same credential has a `stopped` alarm.
     init(_ alarm: ClusterAlarm, message: Message, isAppStopped: Bool) {
-        self.init(message, kind: alarm.kind.rawValue, about: alarm.credentialID)
+        self.init(message, about: alarm.credentialID)
         subject.topic = alarm.topic.rawValue
         isLogged = false
 

@@ -9,7 +9,7 @@ struct AlarmGroup {
     /// The fields that must match for alarms to share a message.
     private enum Key: Hashable {
         case single(ClusterAlarm)
-        case credentials(topic: ClusterAlarm.Kind, noun: String, FetchFailure.Reason?, NodeName?, address: Excerpt?)
+        case credentials(ClusterAlarm.Kind, noun: String, FetchFailure.Reason?, NodeName?, address: Excerpt?)
 
         init(_ alarm: ClusterAlarm) {
             guard let id = alarm.credentialID else {
@@ -18,7 +18,7 @@ struct AlarmGroup {
             }
             let error = alarm.failure?.weChatError
             let reason = alarm.failure?.signature
-            self = .credentials(topic: alarm.topic, noun: id.noun, reason, error?.node, address: error?.address)
+            self = .credentials(alarm.kind, noun: id.noun, reason, error?.node, address: error?.address)
         }
     }
 

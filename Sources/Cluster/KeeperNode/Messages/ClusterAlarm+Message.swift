@@ -4,7 +4,14 @@ import Storage
 import WeChatAPI
 
 extension ClusterAlarm {
+    /// The alarm's text, whose code is the alarm's name whatever the cause.
     package var message: Message {
+        var message = explanation
+        message.code = kind.rawValue
+        return message
+    }
+
+    private var explanation: Message {
         switch self {
         case .notReady(let reason):
             reason.message
@@ -171,7 +178,7 @@ extension Message {
     )
 
     static let externalRotationOnSingleNode = Message(
-        code: "external-rotation.single",
+        code: "external-rotation",
         severity: .warning,
         summary: Localized(
             en: "the token was invalidated early, probably because another program fetches tokens for this app",

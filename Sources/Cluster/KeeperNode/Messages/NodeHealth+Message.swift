@@ -6,20 +6,20 @@ extension NodeHealth.ReasonNotReady {
         switch self {
         case .draining:
             Message(
-                code: "not-ready.draining",
+                code: "not-ready",
                 severity: .warning,
                 summary: Localized(en: "this node is shutting down", zh: "本节点正在停止")
             )
         case .stuck:
             Message(
-                code: "not-ready.stuck",
+                code: "not-ready",
                 severity: .critical,
                 summary: Localized(en: "this node's main loop is stuck", zh: "本节点的主循环已卡住"),
                 advice: Localized(en: "save its log and restart it", zh: "请保存日志后重启")
             )
         case .starting:
             Message(
-                code: "not-ready.starting",
+                code: "not-ready",
                 severity: .warning,
                 summary: Localized(
                     en: "this node has not loaded the stored tokens yet",
@@ -32,7 +32,7 @@ extension NodeHealth.ReasonNotReady {
             )
         case .awaitingChanges:
             Message(
-                code: "not-ready.awaiting-changes",
+                code: "not-ready",
                 severity: .critical,
                 summary: Localized(
                     en: "this node started with empty state, and has not loaded the run-time apps and clients yet",
@@ -42,21 +42,21 @@ extension NodeHealth.ReasonNotReady {
             )
         case .awaitingTokens:
             Message(
-                code: "not-ready.awaiting-tokens",
+                code: "not-ready",
                 severity: .warning,
                 summary: Localized(en: "the first tokens are still being fetched", zh: "正在首次获取 token"),
                 advice: Localized(en: "wait a few seconds", zh: "请稍等几秒")
             )
         case .noValidToken:
             Message(
-                code: "not-ready.no-valid-token",
+                code: "not-ready",
                 severity: .critical,
                 summary: Localized(en: "no app has a valid token", zh: "所有应用都没有可用的 token"),
                 advice: Localized(en: "the console shows the reason for each app", zh: "具体原因见控制台")
             )
         case .degraded:
             Message(
-                code: "not-ready.degraded",
+                code: "not-ready",
                 severity: .warning,
                 summary: Localized(
                     en: "this node has a fault, and leaves its traffic to healthier nodes",
@@ -66,7 +66,7 @@ extension NodeHealth.ReasonNotReady {
             )
         case .outOfSync:
             Message(
-                code: "not-ready.out-of-sync",
+                code: "not-ready",
                 severity: .critical,
                 summary: Localized(
                     en: "this node is cut off from the cluster and cannot confirm that its tokens are valid",

@@ -3,7 +3,6 @@ import KeeperConfiguration
 import KeeperCore
 import Localization
 import Logging
-import Storage
 import Synchronization
 
 /// Reports the loop's events to the metrics, the log and the history.
@@ -36,7 +35,7 @@ final class Reporter: Sendable {
         case .follows(let leader, let epoch):
             logger.log(.follows(leader), metadata: ["lease.epoch": "\(epoch)"])
         case .storeFailed(let error):
-            logger.log(message(about: error))
+            logger.log(alarm(about: error).message)
         case .storeRecovered:
             logger.log(.storeRecovered)
         case .storeReplaced:
@@ -120,10 +119,10 @@ final class Reporter: Sendable {
         logger.log(entry.event.operatorMessage, metadata: metadata)
     }
 
-    private func message(about error: StoreError) -> Message {
+    private func alarm(about error: StoreError) -> ClusterAlarm {
         if case .rejected(let rejection) = error {
-            return rejection.message
+            return isSingleNode ? .stateFile(rejection) : .storeRejecting(rejection)
         }
-        return isSingleNode ? .diskSlow : .redisUnreachable(cause: error.message)
+        return isSingleNode ? .stateFile(nil) : .storeUnreachable(cause: error)
     }
 }

@@ -59,7 +59,7 @@ package struct StatusDocument: Codable, Sendable {
 
     /// A problem and the apps it affects.
     package struct Problem: Codable, Sendable {
-        /// See `Message.code`.
+        /// See `Alarm.kind`.
         package var code: String
         package var level: Level
         /// The affected resource, such as the API path whose quota is used up.

@@ -37,9 +37,9 @@ export function rememberNames(credentials) {
   }
 }
 
-/** The problems whose code begins with `prefix` and that affect this app. */
-export function problemsAbout(appid, prefix) {
+/** The problems with this code that affect this app. */
+export function problemsAbout(appid, code) {
   return status.problems.filter(problem => {
-    return problem.code.startsWith(prefix) && problem.apps.some(app => app.appid === appid);
+    return problem.code === code && problem.apps.some(app => app.appid === appid);
   });
 }

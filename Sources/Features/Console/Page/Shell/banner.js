@@ -136,13 +136,13 @@ function impact(app, problemCode) {
   if (app.state === "missing") {
     return t(`has no ${noun}, so its callers are failing.`, `没有可用的 ${noun}，业务已受影响。`);
   }
-  if (problemCode.startsWith("address-rejected")) {
+  if (problemCode === "address-rejected") {
     return t("cannot call WeChat through that node.", "经该节点转发的请求被微信拒绝。");
   }
   if (app.state === "failing" || problemCode === "classic-expiring") {
     return t(`has a ${noun} that expires in ${left}.`, `当前 ${noun} 还剩 ${left}。`);
   }
-  if (problemCode.startsWith("external-rotation") && app.state === "healthy") {
+  if (problemCode === "external-rotation" && app.state === "healthy") {
     return t("has a new token, but this can happen again.", "已重新获取 token，但随时可能再被顶掉。");
   }
   return null;
