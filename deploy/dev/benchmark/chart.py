@@ -9,7 +9,6 @@ ROW_HEIGHT = 50
 
 BLUE = "#2f7fe0"
 GRAY = "#8c959f"
-ORANGE = "#e07b00"
 
 # The chart has its own background, because the page around it may not follow the reader's color scheme.
 STYLE = """<style>
@@ -21,7 +20,7 @@ text { font: 14px sans-serif; fill: #1f2328 }
 
 def draw(table):
     height = ROWS_TOP + ROW_HEIGHT * len(table.rows)
-    largest = max(max(row.figures["wxkeeper"], row.aim.value) for row in table.rows)
+    largest = max(row.figures["wxkeeper"] for row in table.rows)
     lines = [
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" viewBox="0 0 {WIDTH} {height}">',
         STYLE,
@@ -29,7 +28,6 @@ def draw(table):
         text(MARGIN, 32, f'<tspan font-weight="bold">{table.title}</tspan> (lower is better)'),
         *draw_key(490, "wxkeeper", BLUE),
         *draw_key(600, "nginx", GRAY),
-        *draw_key(680, "aim", ORANGE),
     ]
     for index, row in enumerate(table.rows):
         lines += draw_row(row, top=ROWS_TOP + index * ROW_HEIGHT, scale=BARS_WIDTH / largest)
@@ -43,12 +41,10 @@ def draw_key(left, label, color):
 def draw_row(row, top, scale):
     ours = row.figures["wxkeeper"] * scale
     theirs = row.figures["nginx"] * scale
-    aim = row.aim.value * scale
     return [
         text(MARGIN, top + 15, row.title),
         box(BARS_LEFT, top, width=ours, height=20, color=BLUE),
         box(BARS_LEFT, top + 22, width=theirs, height=8, color=GRAY),
-        box(BARS_LEFT + aim - 2, top - 5, width=4, height=30, color=ORANGE),
         text(BARS_LEFT + BARS_WIDTH + MARGIN, top + 15, row.cell("wxkeeper")),
     ]
 

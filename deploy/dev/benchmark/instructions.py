@@ -5,26 +5,26 @@ import subprocess
 from pathlib import Path
 
 import speed
-from report import Aim, Row, Table
+from report import Row, Table
 from servers import Sandbox, make_app
 
 ROWS = [
-    ("read, keep-alive", speed.READ, Aim(80)),
-    ("read, new connection", speed.READ_AND_CLOSE, None),
-    ("gateway call", speed.CALL, None),
+    ("read, keep-alive", speed.READ),
+    ("read, new connection", speed.READ_AND_CLOSE),
+    ("gateway call", speed.CALL),
 ]
 
 
 def measure(programs, seconds, output):
     """Leaves each profile in `output`, for callgrind_annotate or KCachegrind."""
     output.mkdir(parents=True, exist_ok=True)
-    rows = [Row(title, "k", aim=aim) for title, _, aim in ROWS]
+    rows = [Row(title, "k") for title, _ in ROWS]
     for name, program in programs.items():
         profile = output / f"callgrind.{name}"
         callgrind = ["valgrind", "--tool=callgrind", "--fair-sched=yes", f"--callgrind-out-file={profile}"]
         with Sandbox() as sandbox:
             node = sandbox.start_node(program, sandbox.start_wechat(), [make_app()], under=callgrind)
-            for index, (_, load, _) in enumerate(ROWS):
+            for index, (_, load) in enumerate(ROWS):
                 responses = profile_load(name, node, load, seconds)
                 # callgrind numbers its dumps from 1.
                 rows[index].figures[name] = total_instructions(Path(f"{profile}.{index + 1}")) / responses / 1000

@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 import batch
-from report import Aim, Row, Table
+from report import Row, Table
 from servers import READER_KEY, TOKEN_PREFIX, Sandbox, make_app
 
 READS = 10_000
@@ -15,7 +15,7 @@ def measure(programs):
     rows = []
     for title, app_count in ROWS:
         figures = {name: measure_cluster(program, app_count) for name, program in programs.items()}
-        rows.append(Row(title, "MB", figures, Aim(100)))
+        rows.append(Row(title, "MB", figures))
     return Table("Peak memory of a node", rows)
 
 

@@ -9,14 +9,13 @@ import time
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 import batch
-from report import Aim, Row, Table
+from report import Row, Table
 from servers import APPID, Sandbox, make_app
 
 TOKEN = "benchmark"
 KEY = os.urandom(32)
 NONCE = "1"
 STEADY_RATE = 500
-RATE_AIM = Aim(2000, is_minimum=True)
 CONTENTS = ["1", "我的订单到哪里了？", "Where is my order?", "收到的商品和图片不一样，请帮我处理一下。" * 10]
 
 message_ids = itertools.count(24567890123456789)
@@ -24,9 +23,9 @@ message_ids = itertools.count(24567890123456789)
 
 def measure(programs, seconds):
     p50 = Row(f"time to a reply at {STEADY_RATE}/s, p50", "ms")
-    p99 = Row(f"time to a reply at {STEADY_RATE}/s, p99", "ms", aim=Aim(10))
-    replied = Row("maximum rate, with a reply", "/s", aim=RATE_AIM)
-    stored = Row("maximum rate, only stored", "/s", aim=RATE_AIM)
+    p99 = Row(f"time to a reply at {STEADY_RATE}/s, p99", "ms")
+    replied = Row("maximum rate, with a reply", "/s")
+    stored = Row("maximum rate, only stored", "/s")
 
     count = STEADY_RATE * seconds
     for name, program in programs.items():

@@ -10,35 +10,17 @@ RESULTS_END = "<!-- The benchmark writes up to here. -->"
 
 
 @dataclass
-class Aim:
-    value: float
-    is_minimum: bool = False
-
-    def is_met_by(self, figure):
-        return figure >= self.value if self.is_minimum else figure <= self.value
-
-
-@dataclass
 class Row:
     """One measurement. The keys of `figures` and `notes` are "wxkeeper", and optionally "baseline" and "nginx"."""
 
     title: str
     unit: str
     figures: dict[str, float] = field(default_factory=dict)
-    aim: Aim | None = None
     notes: dict[str, str] = field(default_factory=dict)
 
     def cell(self, column):
-        if column == "aim":
-            return self._verdict()
         text = quantity(self.figures[column], self.unit)
         return f"{text} ({self.notes[column]})" if self.notes else text
-
-    def _verdict(self):
-        if not self.aim:
-            return ""
-        verdict = "met" if self.aim.is_met_by(self.figures["wxkeeper"]) else "**missed**"
-        return f"{quantity(self.aim.value, self.unit)}, {verdict}"
 
 
 @dataclass
@@ -48,8 +30,6 @@ class Table:
 
     def markdown(self, without=None):
         columns = [name for name in self.rows[0].figures if name != without]
-        if any(row.aim for row in self.rows):
-            columns.append("aim")
 
         heading = [self.title, *columns]
         body = [[row.title, *map(row.cell, columns)] for row in self.rows]

@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
 """Measures wxkeeper's CPU, instructions, latency, takeovers, pushes and memory, and prints a report.
 
-It exits with 1 on a wrong response, but not for a missed aim. See docs/internals/performance.md.
+It exits with 1 on a wrong response. See docs/internals/performance.md.
 """
 
 import argparse

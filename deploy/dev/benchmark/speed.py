@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from statistics import mean, median
 
-from report import Aim, Row, Table, quantity
+from report import Row, Table, quantity
 from servers import APPID, CALL_RESPONSE, CALLER_KEY, READER_KEY, TOKEN_PREFIX, Failure, Sandbox, make_app, pinned
 
 SERVER_CPU = min(os.sched_getaffinity(0))
@@ -44,10 +44,10 @@ CALL = Load("/cgi-bin/message/custom/send" + QUERY, CALL_RESPONSE, body=MESSAGE)
 SLOW_CALL = Load("/cgi-bin/message/template/send" + QUERY, CALL_RESPONSE, body=MESSAGE, connections=192)
 
 CPU_ROWS = [
-    ("read, keep-alive", READ, Aim(2.5)),
-    ("read, new connection", READ_AND_CLOSE, Aim(4)),
-    ("gateway call, instant upstream", CALL, Aim(8)),
-    ("gateway call, slow upstream", SLOW_CALL, Aim(9)),
+    ("read, keep-alive", READ),
+    ("read, new connection", READ_AND_CLOSE),
+    ("gateway call, instant upstream", CALL),
+    ("gateway call, slow upstream", SLOW_CALL),
 ]
 LATENCY_ROWS = [
     ("read, one at a time", replace(READ, connections=1)),
@@ -58,12 +58,12 @@ LATENCY_ROWS = [
 
 def measure_cpu(programs, seconds):
     rows = []
-    for title, load, aim in CPU_ROWS:
+    for title, load in CPU_ROWS:
         rounds = take_turns(programs, load, seconds)
         times = summarize(rounds, "cpu_microseconds", mean)
         ratios = {name: time / times["nginx"] for name, time in times.items()}
         notes = {name: quantity(time, "µs") for name, time in times.items()}
-        rows.append(Row(title, "×", ratios, aim, notes))
+        rows.append(Row(title, "×", ratios, notes))
     return Table("CPU per request, × nginx", rows)
 
 

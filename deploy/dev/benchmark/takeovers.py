@@ -4,21 +4,21 @@ import json
 import os
 import subprocess
 
-from report import Aim, Row, Table
+from report import Row, Table
 from servers import Failure
 
 ROWS = [
-    ("the leader is stopped", "stop-leader", Aim(100)),
-    ("it is killed, and its lease released", "kill-leader", Aim(200)),
-    ("its machine is lost", "lose-leader", Aim(3500)),
+    ("the leader is stopped", "stop-leader"),
+    ("it is killed, and its lease released", "kill-leader"),
+    ("its machine is lost", "lose-leader"),
 ]
 
 
 def measure(programs, lab):
     rows = []
-    for title, drill, aim in ROWS:
+    for title, drill in ROWS:
         figures = {name: takeover_milliseconds(lab, drill, program) for name, program in programs.items()}
-        rows.append(Row(title, "ms", figures, aim))
+        rows.append(Row(title, "ms", figures))
     return Table("Takeover", rows)
 
 
