@@ -4,6 +4,7 @@ import ClusterLab
 import CurlClient
 import Drills
 import FoundationEssentials
+import KeeperCore
 import Localization
 
 struct DemoCommand: AsyncParsableCommand {
@@ -16,7 +17,7 @@ struct DemoCommand: AsyncParsableCommand {
             """
     )
 
-    static let appID = "wxdemostable000001"
+    static let appID = "wxdemoclassic00001"
 
     @Flag(help: "Also show the optional features: run-time clients, the gateway, callbacks and the call log.")
     var allFeatures = false
@@ -69,7 +70,7 @@ struct DemoCommand: AsyncParsableCommand {
     private func plan(tokenLifetime: Duration, bot: DemoBot?) -> ClusterPlan {
         var plan = ClusterPlan()
         plan.nodes = nodes
-        plan.apps = [LabApp(Self.appID, settings: bot?.yaml ?? "")]
+        plan.apps = [LabApp(Self.appID, .classic, settings: bot?.yaml ?? "")]
         plan.latency = .milliseconds(40)
         plan.balancers = [.haproxy]
         plan.hasLongTimeouts = false

@@ -10,20 +10,21 @@ struct DemoGreeting: Localizable {
     private let cluster: Cluster
     /// Nil unless the optional features are on.
     private let bot: DemoBot?
-    /// The leader if there is only one node.
-    private let follower: LabNode
+    /// Up to two followers, or the leader if there is only one node.
+    private let reportTargets: [LabNode]
     /// The directory containing this build's `wxkeeper`, which may not be on the user's `PATH`.
     private let programFolder: String
 
     init(cluster: Cluster, bot: DemoBot?) async throws {
         self.cluster = cluster
         self.bot = bot
-        follower = try await cluster.followers().first ?? cluster.nodes[0]
+        let followers = try await cluster.followers()
+        reportTargets = followers.isEmpty ? cluster.nodes : Array(followers.prefix(2))
         programFolder = URL(filePath: try Program.find("wxkeeper")).deletingLastPathComponent().path
     }
 
     func text(in language: Language) -> String {
-        var parts = [introduction, readToken, showHealth, reportToken, killLeader, runDrill]
+        var parts = [introduction, readToken, reportToken, showFetches, killLeader, runDrill]
         if let bot {
             parts += [addClient, sendMessage, push(to: bot), showCalls]
         }
@@ -73,30 +74,31 @@ struct DemoGreeting: Localizable {
 
     private var readToken: Localized {
         step(
-            Localized(en: "1. Read a token through the load balancer.", zh: "1. 通过负载均衡读取 token"),
-            commands: "api $URL/token"
+            Localized(en: "1. Read a token, and see which node leads.", zh: "1. 读取 token，并查看哪个节点是 leader"),
+            commands: "api $URL/token; api $URL/health"
         )
     }
 
-    private var showHealth: Localized {
-        step(
-            Localized(en: "2. Check the health. Each node names the same leader.", zh: "2. 健康检查：各节点返回的 leader 是同一个"),
-            commands: "api $URL/health"
-        )
-    }
-
-    /// The pause is needed because a node trusts a token for 2 s after it has fetched or checked it.
     private var reportToken: Localized {
-        step(
+        let reports = reportTargets.map { #"api \#($0.http.url)/token/refresh -d "{$OLD}" &"# }.joined(separator: " ")
+        return step(
             Localized(
-                en: "3. Revoke the token, and report it at a follower. The console will warn.",
-                zh: "3. 让模拟的微信作废 token，再向 follower 上报换新（控制台会出现警告）"
+                en: "2. Revoke it, and send the followers 30 reports. The console will warn.",
+                zh: "2. 作废这个 token，再向 follower 并发上报 30 次（控制台会出现警告）"
             ),
             commands: #"""
-                OLD=$(api $URL/token | sed 's/.*"access_token":"\([^"]*\).*/\1/')
+                token() { grep -o '"access_token":"[^"]*"'; }; OLD=$(api $URL/token | token)
                 api \#(cluster.wechat.url)/simulator/revoke -d '{"appid":"\#(app)"}'
-                api \#(follower.http.url)/token/refresh -d '{"access_token":"'$OLD'"}'
+                for i in $(seq \#(30 / reportTargets.count)); do \#(reports) done | token | uniq -c
                 """#
+        )
+    }
+
+    private var showFetches: Localized {
+        let callsSinceStartup = "\(cluster.wechat.url)/simulator/calls?since=\(cluster.wechat.calls.count)"
+        return step(
+            Localized(en: "3. WeChat saw one fetch, from the leader.", zh: "3. 微信只收到一次获取请求，来自 leader"),
+            commands: #"api '\#(callsSinceStartup)' | grep -o '"endpoint":"token"[^}]*"node":"[^"]*"'"#
         )
     }
 

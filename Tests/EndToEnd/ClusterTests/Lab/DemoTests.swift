@@ -20,6 +20,11 @@ import Testing
             let tokens = untilKill.matches(of: /"access_token":"(?<token>[^"]+)"/).map(\.token)
             try #require(tokens.count == 3)
             #expect(tokens[0] != tokens[1])
+            #expect(untilKill.contains(#" 30 "access_token":"\#(tokens[1])""#))
+
+            let leader = try #require(untilKill.firstMatch(of: /"leader":"(?<name>\w+)"/)).name
+            let fetchers = untilKill.matches(of: /"endpoint":"token".*"node":"(?<name>\w+)"/).map(\.name)
+            #expect(fetchers == [leader])
             try await demo.waitFor("has exited")
             try await demo.waitFor("listening on")
 
