@@ -61,7 +61,7 @@ let package = Package(
         .executable(name: "wxkeeper", targets: ["wxkeeper"]),
         .executable(name: "wxkeeper-lab", targets: ["wxkeeper-lab"]),
     ],
-    // Exact versions, so that a tag determines what ships.
+    // These versions are exact, but those of indirect dependencies are not. Each release publishes its lock file.
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
         .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0", traits: []),

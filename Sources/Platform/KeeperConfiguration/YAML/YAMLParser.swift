@@ -2,8 +2,7 @@ import CLibYAML
 
 /// Builds a `YAML` tree from libyaml's events.
 ///
-/// We do not use Yams because it does not bound the size of its tree, its errors quote lines that may contain a secret,
-/// and it links 34 MB of locale data.
+/// We do not use Yams: it does not bound the size of its tree, and its errors quote lines that may contain a secret.
 @safe final class YAMLParser {
     struct Failure: Error {
         var line: Int?
