@@ -851,20 +851,6 @@ paths:
           description: The app was removed.
           content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
         default: { $ref: "#/components/responses/ChangeError" }
-  /admin/apps/{name}/import:
-    parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9_-]{1,64}$" } }]
-    post:
-      operationId: importApp
-      summary: Make an app from the file or the environment a run-time app
-      description: |
-        Its original entry is ignored permanently. Returns 409 if the app has file-only settings, differs between nodes
-        or is already a run-time app, if a subscriber is outside `node.subscriber-networks`, or if a member is absent.
-      tags: [administration]
-      responses:
-        "200":
-          description: The app, which keeps its token.
-          content: { application/json: { schema: { $ref: "#/components/schemas/App" } } }
-        default: { $ref: "#/components/responses/ChangeError" }
 
 components:
   securitySchemes:

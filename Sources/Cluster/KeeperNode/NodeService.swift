@@ -122,7 +122,6 @@ package final class NodeService: Sendable {
             weChat: weChat,
             weChatTimeout: schedule.callTimeout,
             peers: peers,
-            inventories: inventories,
             table: table,
             inbox: inbox,
             clock: clock

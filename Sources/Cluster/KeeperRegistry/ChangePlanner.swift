@@ -42,7 +42,6 @@ struct ChangePlanner {
         case .revokeClient(let id): try revokeClient(id)
         case .putApp(let id, let patch): try putApp(id, patch)
         case .removeApp(let id): try removeApp(id)
-        case .importApp(let id): try importApp(id)
         }
     }
 
@@ -166,20 +165,6 @@ struct ChangePlanner {
         return Change(summary: .removedApp(id), entries: [removal])
     }
 
-    private func importApp(_ id: AppID) throws(ChangeRejection) -> Change {
-        try checkPrecondition()
-        guard let app = registry.file.app(id: id.rawValue) else {
-            throw directory.contains(.app(id)) ? .alreadyImported : .notFound
-        }
-        let settings = app.importedSettings
-        do {
-            try settings.check(asApp: id, after: settings, in: directory)
-        } catch {
-            throw .fileOnlySettings(error.problems)
-        }
-        return Change(summary: .importedApp(id), entries: [definition(settings)])
-    }
-
     // MARK: Existing entries
 
     /// The item's entry, or nil if the item is new.
@@ -220,18 +205,12 @@ struct ChangePlanner {
         return RegistryEntry.IssuedKey(digest: digest, createdAt: now, createdBy: request.author)
     }
 
-    private var isImported: Bool {
-        if case .importApp = request.action { return true }
-        return registry.isImported(request.item)
-    }
-
     private var removal: RegistryEntry {
-        RegistryEntry(.init(header: nextHeader(for: .item(request.item)), isImported: isImported))
+        RegistryEntry(.init(header: nextHeader(for: .item(request.item))))
     }
 
     private func definition(_ settings: JSONValue, keys: [RegistryEntry.IssuedKey]? = nil) -> RegistryEntry {
         var stored = RegistryEntry.Stored(header: nextHeader(for: .item(request.item)), settings: settings, keys: keys)
-        stored.isImported = isImported
         if case .app(let id) = request.item, let app = settings.app(id: id) {
             let origin = Subscriber.Origin(author: request.author, time: now)
             stored.origins = SubscriberChanges(to: app, in: directory).origins(ifChanged: origin)

@@ -16,8 +16,6 @@ package struct ChangeRequest: Sendable {
         /// Adds an app, or patches an existing app's settings.
         case putApp(AppID, JSONValue)
         case removeApp(AppID)
-        /// Makes an app from the configuration file a run-time app with the same settings.
-        case importApp(AppID)
     }
 
     /// A condition on the app or client, from `If-Match` or `If-None-Match`.
@@ -49,7 +47,7 @@ package struct ChangeRequest: Sendable {
     package var item: Inventory.Item {
         switch action {
         case .putClient(let id, _), .rotateKey(let id, _), .revokeClient(let id): .client(id)
-        case .putApp(let id, _), .removeApp(let id), .importApp(let id): .app(id)
+        case .putApp(let id, _), .removeApp(let id): .app(id)
         }
     }
 }
@@ -94,15 +92,6 @@ package enum ChangeRejection: Error, Sendable {
     case tooManyKeys(Int)
     /// The maximum number of apps or clients has been reached.
     case full(Int)
-
-    /// The app to import is a run-time app already.
-    case alreadyImported
-    /// The app to import has settings that the API does not accept.
-    case fileOnlySettings([Problem])
-    /// These members configure the app to import differently, or not at all.
-    case nodesDiffer([NodeName])
-    /// These members are down or did not respond, so their settings for the app to import are unknown.
-    case membersAbsent([NodeName])
 
     case secretRejected(FetchFailure)
     /// WeChat did not confirm whether the secret is correct.

@@ -42,10 +42,9 @@ extension RegistryFile {
 }
 
 extension StoredApps {
-    /// The fields of `RegistryEntry.Stored` that are cheap to decode.
+    /// The part of `RegistryEntry.Stored` that is cheap to decode.
     private struct Outline: Decodable {
         let header: RegistryEntry.Header
-        let isImported: Bool?
     }
 
     /// Lists the apps in a node's local copy.
@@ -55,9 +54,6 @@ extension StoredApps {
             guard let entry = try? JSON.decode(Outline.self, from: record) else { continue }
             guard case .item(.app(let id)) = entry.header.name else { continue }
             known.insert(id)
-            if entry.isImported == true {
-                imported.insert(id)
-            }
         }
     }
 }

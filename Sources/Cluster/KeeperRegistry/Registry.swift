@@ -13,7 +13,7 @@ package struct Registry: Sendable {
         case api
     }
 
-    /// The apps and clients from the node's configuration file, except for imported apps.
+    /// The apps and clients from the node's configuration file.
     package private(set) var file: Directory
     /// False on a cluster node that started without a local copy, until it has read the cluster's entries.
     var hasSynchronized = true
@@ -28,26 +28,12 @@ package struct Registry: Sendable {
     mutating func merge(_ entry: RegistryEntry) -> Bool {
         if let known = entries[entry.header.name], !entry.supersedes(known) { return false }
         entries[entry.header.name] = entry
-        if entry.isImported, case .item(let item) = entry.header.name, file.contains(item) {
-            setFile(file.configuration)
-        }
         return true
     }
 
     /// Replaces the apps and clients that come from the configuration file.
     mutating func setFile(_ configuration: Configuration) {
-        file = Directory(ignoringImportedApps(in: configuration))
-    }
-
-    func isImported(_ item: Inventory.Item) -> Bool {
-        entries[.item(item)]?.isImported == true
-    }
-
-    private func ignoringImportedApps(in configuration: Configuration) -> Configuration {
-        var result = configuration
-        result.ignoredApps += configuration.apps.map(\.id).filter { isImported(.app($0)) }
-        result.apps.removeAll { isImported(.app($0.id)) }
-        return result
+        file = Directory(configuration)
     }
 
     /// Whether the registry has this entry, or a newer one with the same name.
@@ -158,7 +144,7 @@ package struct Registry: Sendable {
     /// The conflicts that reloading with this configuration would add to the existing ones.
     package func newConflicts(with configuration: Configuration) -> [Inventory.Item] {
         let known = Set(conflicts(with: file.configuration))
-        return conflicts(with: ignoringImportedApps(in: configuration)).filter { !known.contains($0) }
+        return conflicts(with: configuration).filter { !known.contains($0) }
     }
 
     /// The first conflict with the file, and the first entry that cannot be used.

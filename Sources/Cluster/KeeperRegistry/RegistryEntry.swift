@@ -68,8 +68,6 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         var end: Int?
         /// For a key, the id of its client.
         var owner: String?
-        /// True for an app that was imported, and in all of its later entries.
-        var isImported: Bool?
     }
 
     indirect enum Content {
@@ -83,8 +81,6 @@ package struct RegistryEntry: Sendable, CustomReflectable {
 
     package let header: Header
     let content: Content
-    /// Whether the entry takes the place of an app in the configuration file, even if it is a removal.
-    let isImported: Bool
     /// The entry's original encoding.
     ///
     /// We pass on these bytes unchanged, so that fields added by a later version are preserved.
@@ -105,7 +101,6 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     private init(_ stored: Stored, json: [UInt8]) {
         header = stored.header
         content = Self.content(of: stored) ?? .unusable
-        isImported = stored.isImported == true
         self.json = json
     }
 

@@ -15,7 +15,6 @@ package struct AdminController: Sendable {
     private static let defaultGrace = Duration.seconds(86_400)
     /// Large enough for a client that lists 3,000 apps.
     private static let maxBodyBytes = 64 << 10
-    private static let lookupTimeout = Duration.seconds(3)
 
     let node: any NodeAPI
     let traffic: Traffic
@@ -44,7 +43,6 @@ package struct AdminController: Sendable {
             Route(.get, "/admin/apps/{name}", for: observer, use: showApp),
             Route(.put, "/admin/apps/{name}", for: administrator, parameters: ["force"], use: putApp),
             Route(.delete, "/admin/apps/{name}", for: administrator, use: removeApp),
-            Route(.post, "/admin/apps/{name}/import", for: administrator, use: importApp),
         ]
     }
 
@@ -126,29 +124,6 @@ package struct AdminController: Sendable {
         try await change(.removeApp(AppID(context.name)), request, context)
     }
 
-    /// `POST /admin/apps/APPID/import`.
-    func importApp(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        try await checkSubscriberHosts(ofApp: context.name, in: node.registryState.directory)
-        return try await change(.importApp(AppID(context.name)), request, context)
-    }
-
-    /// Rejects an import that would cut off a working subscriber, by subjecting it to `subscriber-networks`.
-    ///
-    /// This only prevents an accident. The limit itself is enforced at each connection.
-    private func checkSubscriberHosts(ofApp id: String, in directory: Directory) async throws(APIError) {
-        let networks = directory.configuration.node.subscriberNetworks
-        let subscribers = directory.app(id: id)?.subscribers ?? []
-
-        for subscriber in subscribers where subscriber.allowedNetworks == nil {
-            guard let host = subscriber.url?.address.host, IPAddress(host) == nil else { continue }
-            let found = try? await HostNames.shared.addresses(of: host, within: Self.lookupTimeout)
-            let addresses = (found ?? []).compactMap { IPAddress($0) }
-            if let first = addresses.first, !addresses.contains(where: networks.allows) {
-                throw APIError(.conflict, .importWouldBlock(subscriber.id.name, host: host, address: first.description))
-            }
-        }
-    }
-
     // MARK: Changes
 
     /// Parses the body as a JSON object.
@@ -200,7 +175,7 @@ package struct AdminController: Sendable {
             document.metadata.key = receipt.commit.change.key?.reveal()
             document.metadata.pending = receipt.pending
             return Response(entry: document)
-        case .putApp(let id, _), .importApp(let id):
+        case .putApp(let id, _):
             return try response(withApp: id, in: state, receipt: receipt)
         case .revokeClient(let id):
             return Response(json: Removal(id: id, pending: receipt.pending, otherKeys: receipt.withOtherKeys))

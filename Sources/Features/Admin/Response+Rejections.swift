@@ -55,17 +55,6 @@ extension Response {
             self = error(.notFound, .noSuchItem(like: item))
         case .definedInFile:
             self = error(.conflict, .definedInFile(item))
-        case .alreadyImported:
-            self = error(.conflict, .alreadyImported(item))
-        case .fileOnlySettings(let problems):
-            let errors = problems.map {
-                Localized(en: "\($0.keyPath): \($0.explanation)", zh: "\($0.keyPath)：\($0.explanation)")
-            }
-            self = error(.conflict, .changeInvalid(errors))
-        case .nodesDiffer(let nodes):
-            self = error(.conflict, .importDiffers(item, on: nodes))
-        case .membersAbsent(let nodes):
-            self = error(.conflict, .importNeedsMembers(nodes))
         case .preconditionFailed:
             self = error(.preconditionFailed, request.failedPreconditionMessage)
         case .lastAdmin:

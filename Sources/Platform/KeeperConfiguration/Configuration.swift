@@ -14,8 +14,6 @@ package struct Configuration: Sendable {
     /// The lease timing, and the durations from the `wechat` section.
     package var schedule: Schedule
     package var apps: [App]
-    /// The apps that are configured but left out of `apps`, because they have been imported.
-    package var ignoredApps: [AppID] = []
     /// May be empty, in which case a single node generates its own key.
     package var clients: [Client]
     /// Nil if alarms go only to the log and the console.

@@ -7,10 +7,8 @@ package struct StoredApps: Sendable {
     /// It is called even if those settings have errors, in which case they contain placeholders.
     package typealias Lookup = (_ cluster: ClusterSettings?, _ stateDirectory: String) -> StoredApps
 
-    /// Every app that was added or imported, including removed ones, which clients may keep listing.
+    /// Every app that was added, including removed ones, which clients may keep listing.
     package var known: Set<AppID> = []
-    /// The apps whose entries in the file or the environment are ignored.
-    package var imported: Set<AppID> = []
     /// Whether an admin may have added other apps, so that an unknown appid is only a warning.
     package var mayBeIncomplete = false
     private var isUnreadable = false

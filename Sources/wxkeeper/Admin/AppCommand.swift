@@ -12,7 +12,7 @@ struct AppCommand: ParsableCommand {
             zh: "查看、添加、修改和删除应用，对整个集群生效。"
         ).translated,
         subcommands: [
-            List.self, Show.self, Add.self, Import.self, Change.self, SetSecret.self, SetCallback.self, Subscribe.self,
+            List.self, Show.self, Add.self, Change.self, SetSecret.self, SetCallback.self, Subscribe.self,
             Unsubscribe.self, Remove.self,
         ]
     )
@@ -52,27 +52,6 @@ struct AppCommand: ParsableCommand {
 
         func run() async throws {
             try node.print(try await node.get(path(of: appid)), describe: \JSONValue.yamlText)
-        }
-    }
-
-    struct Import: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: Localized(
-                en: "Import an app from the file or the environment, so that commands can change it.",
-                zh: "导入配置文件或环境变量里的应用，之后即可在线修改。"
-            ).translated,
-            discussion: Localized(
-                en: "The app keeps its token, passes and queued events. Its original entry is ignored permanently.",
-                zh: "token、通行证和待投递的事件都不受影响。导入后，原来的配置永久失效。"
-            ).translated
-        )
-
-        @Argument(help: appidHelp) var appid: String
-        @OptionGroup var node: RemoteOptions
-
-        func run() async throws {
-            let response = try await node.post(path(of: appid) + "/import")
-            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.importedApp(appid).translated }
         }
     }
 

@@ -141,13 +141,6 @@ package enum AdminPhrase {
         Localized(en: "Added app \(id).", zh: "已添加应用 \(id)。")
     }
 
-    package static func importedApp(_ id: String) -> Localized {
-        Localized(
-            en: "Imported app \(id). Its entry in the file or the environment is now ignored, and you can delete it.",
-            zh: "已导入应用 \(id)。配置文件或环境变量里的原配置不再生效，可以删除。"
-        )
-    }
-
     package static func changedApp(_ id: String) -> Localized {
         Localized(en: "Changed app \(id).", zh: "已修改应用 \(id)。")
     }

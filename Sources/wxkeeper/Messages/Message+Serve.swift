@@ -63,21 +63,6 @@ extension Message {
         )
     }
 
-    package static func appIgnored(_ app: AppID) -> Message {
-        Message(
-            code: "app-ignored",
-            severity: .warning,
-            summary: Localized(
-                en: "app \(app) was imported, so its entry in the file or the environment is ignored",
-                zh: "应用 \(app) 已导入，配置文件或环境变量里的原配置不再生效"
-            ),
-            advice: Localized(
-                en: "delete the entry, and manage the app with `wxkeeper app`",
-                zh: "请删除原配置，改用 `wxkeeper app` 管理"
-            )
-        )
-    }
-
     package static func noApps(stateDirectory: String) -> Message {
         Message(
             code: "no-apps",

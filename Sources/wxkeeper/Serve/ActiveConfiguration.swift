@@ -46,7 +46,6 @@ final class ActiveConfiguration: Sendable {
         var alarms: [Alarm] = []
         let applied = state.withLock { state in
             state.configuration.apps = next.apps
-            state.configuration.ignoredApps = next.ignoredApps
             state.configuration.clients = next.clients
             state.configuration.node.subscriberNetworks = next.node.subscriberNetworks
 

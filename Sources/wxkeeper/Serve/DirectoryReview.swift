@@ -5,7 +5,7 @@ import RedisClient
 
 /// The problems that appear only when the configuration and the run-time changes are combined.
 ///
-/// None of them stops a start or a reload, because revoking a client or importing an app can cause them at any time.
+/// None of them stops a start or a reload, because revoking a client or removing an app can cause them at any time.
 struct DirectoryReview {
     /// The problems that make `check` fail.
     private(set) var errors: [Message] = []
@@ -13,8 +13,7 @@ struct DirectoryReview {
 
     /// `isMisspelled` decides whether a client id that the file names, but that does not exist, is an error.
     init(_ directory: Directory, isMisspelled: (String) -> Bool = { _ in false }) {
-        warnings = directory.configuration.ignoredApps.map(Message.appIgnored)
-        warnings += directory.subscribers.filter(\.isBlocked).map { .subscriberOutsideNetworks($0.id.description) }
+        warnings = directory.subscribers.filter(\.isBlocked).map { .subscriberOutsideNetworks($0.id.description) }
         if directory.configuration.apps.isEmpty, !directory.mayBeIncomplete {
             warnings.append(.noApps(stateDirectory: directory.configuration.node.state))
         }

@@ -134,19 +134,6 @@ import Testing
         }
     }
 
-    @Test func `a world-readable file is reported even if its first secret belongs to an imported app`() async throws {
-        try await Sandbox.with { sandbox in
-            let file = try sandbox.write("apps: [{ appid: wx1, secret: { value: \(secret) } }]", to: "a.yaml")
-            try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: file)
-            var stored = StoredApps()
-            stored.imported = [AppID("wx1")]
-
-            let configuration = try Configuration(file: file, environment: [:]) { _, _ in stored }
-
-            expectOne(configuration.warnings, containing: "world-readable")
-        }
-    }
-
     // MARK: NodeIdentity
 
     @Test func `identity reads neither apps nor secrets`() async throws {

@@ -52,7 +52,7 @@ package struct ClusterStatus: Decodable, Sendable {
     /// Whether the nodes' last heartbeats reported different apps or clients.
     var hasDifferingNodes: Bool { Set(nodes.map(\.configuration)).count > 1 }
 
-    /// Whether this status may lag behind a recent import, reload or removal of a node.
+    /// Whether this status may lag behind a recent reload or the removal of a node.
     package var mayBeSettling: Bool { hasDifferingNodes || !nodesMissing.isEmpty }
 
     /// The number of pages in the list of apps.

@@ -10,8 +10,6 @@ package enum DirectoryChange: Hashable, Codable, Sendable {
     case revokedClient(String)
 
     case addedApp(AppID)
-    /// The app moved from the configuration file to the registry.
-    case importedApp(AppID)
     /// `keys` are the names of the settings that have changed, such as `secret`.
     case editedApp(AppID, keys: [String])
     case removedApp(AppID)
@@ -24,7 +22,7 @@ package enum DirectoryChange: Hashable, Codable, Sendable {
     /// The app that was changed, or nil if the change is about a client.
     package var app: AppID? {
         switch self {
-        case .addedApp(let id), .importedApp(let id), .editedApp(let id, _), .removedApp(let id): id
+        case .addedApp(let id), .editedApp(let id, _), .removedApp(let id): id
         case .addedClient, .editedClient, .rotatedKey, .revokedClient: nil
         case .addedSubscriber(_, let id, _), .redirectedSubscriber(_, let id, _), .removedSubscriber(_, let id): id
         }

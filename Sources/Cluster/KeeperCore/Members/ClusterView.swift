@@ -18,9 +18,6 @@ package struct ClusterView: Sendable {
 
     package subscript(name: NodeName) -> MemberStatus? { members.first { $0.name == name } }
 
-    /// The members that may have missed a change, because they are not known to be using the store.
-    package var withoutHeartbeat: [NodeName] { members.filter { $0.state != .up || !$0.hasHeartbeat }.map(\.name) }
-
     /// The leader according to the peers, for a node that cannot read the lease itself.
     package var leaderNamedByPeers: Member? {
         let name = peers.first { $0.member.hasStore }?.member.leader

@@ -32,7 +32,6 @@ struct ChangeCoordinator: Sendable {
     let weChat: WeChatAPI
     let weChatTimeout: Duration
     let peers: PeerClient
-    let inventories: InventoryMonitor
     let table: ReadTable
     let inbox: LoopInbox
     let clock: NodeClock
@@ -40,11 +39,6 @@ struct ChangeCoordinator: Sendable {
     func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
         if case .putApp = request.action {
             try await verifyNewSecret(in: request)
-        }
-        if case .importApp = request.action {
-            // Report problems with the app itself first.
-            _ = try await registrar.preview(request)
-            try await requireAgreement(about: request.item)
         }
 
         do {
@@ -84,26 +78,6 @@ struct ChangeCoordinator: Sendable {
         case .unverifiable(let failure), .inconclusive(let failure):
             guard request.isForced else { throw .secretUnchecked(failure) }
         }
-    }
-
-    /// Throws unless all members are running and their files agree with ours about the item.
-    ///
-    /// Otherwise an import could silently replace a node's newer AppSecret with an older one.
-    private func requireAgreement(about item: Inventory.Item) async throws(ChangeRejection) {
-        await inbox.refreshPeers(now: clock.now)
-        let view = table.node.view
-        let absent = view.withoutHeartbeat
-        guard absent.isEmpty else { throw .membersAbsent(absent) }
-
-        let ours = inventories.inventory.items[item]
-        var differing: [NodeName] = []
-        for peer in view.peers.map(\.member) {
-            guard let theirs = await peers.inventory(of: peer) else { throw .membersAbsent([peer.name]) }
-            if theirs.items[item] != ours {
-                differing.append(peer.name)
-            }
-        }
-        guard differing.isEmpty else { throw .nodesDiffer(differing) }
     }
 
     /// Asks the other members to apply the change, and lists those that do not confirm it.

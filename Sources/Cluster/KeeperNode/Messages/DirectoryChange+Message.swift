@@ -26,8 +26,6 @@ extension DirectoryChange {
             Localized(en: "\(author) revoked client \(id)", zh: "\(author) 吊销了客户端 \(id)")
         case .addedApp(let id):
             Localized(en: "\(author) added app \(id)", zh: "\(author) 添加了应用 \(id)")
-        case .importedApp(let id):
-            Localized(en: "\(author) imported app \(id) from the configuration", zh: "\(author) 从配置中导入了应用 \(id)")
         case .editedApp(let id, keys: ["secret"]):
             Localized(en: "\(author) changed the secret for app \(id)", zh: "\(author) 更新了应用 \(id) 的 AppSecret")
         case .editedApp(let id, let keys):

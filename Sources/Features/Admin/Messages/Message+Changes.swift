@@ -42,31 +42,16 @@ extension Message {
         )
     }
 
-    static func importWouldBlock(_ subscriber: String, host: String, address: String) -> Message {
-        Message(
-            code: "import-would-block",
-            severity: .info,
-            summary: Localized(
-                en: """
-                    subscriber \(subscriber) would get no events after the import: \(host) resolves to \(address), \
-                    which is outside node.subscriber-networks
-                    """,
-                zh: "导入后订阅方 \(subscriber) 将收不到事件：\(host) 解析到 \(address)，不在 node.subscriber-networks 范围内"
-            ),
-            advice: Localized(
-                en: "add the address to that setting, reload every node and try again",
-                zh: "请先把该地址加入这个配置项，重新加载所有节点后再导入"
-            )
-        )
-    }
-
     package static func definedInFile(_ item: Inventory.Item) -> Message {
         let advice =
             switch item {
-            case .app(let id):
+            case .app:
                 Localized(
-                    en: "run `wxkeeper app import \(id)` and try again, or edit the file and reload every node",
-                    zh: "请先执行 `wxkeeper app import \(id)` 再重试；也可以修改配置文件，再重新加载所有节点"
+                    en: """
+                        edit the file and reload every node. To manage the app with commands instead, see "Move an app \
+                        out of the file" in docs/reference/admin.md
+                        """,
+                    zh: "请修改配置文件，再重新加载所有节点。如果想改用命令管理，请参阅 docs/zh/reference/admin.md 的“把应用移出配置文件”"
                 )
             case .client:
                 Localized(
@@ -85,45 +70,6 @@ extension Message {
                 zh: "\(item) 来自配置文件或环境变量"
             ),
             advice: advice
-        )
-    }
-
-    static func alreadyImported(_ item: Inventory.Item) -> Message {
-        Message(
-            code: "already-imported",
-            severity: .info,
-            summary: Localized(en: "\(item) is already a run-time app", zh: "\(item) 已经可以在线修改，无需导入"),
-            advice: Localized(en: "change it with `wxkeeper app set`", zh: "请直接用 `wxkeeper app set` 修改")
-        )
-    }
-
-    static func importDiffers(_ item: Inventory.Item, on nodes: [NodeName]) -> Message {
-        Message(
-            code: "import-nodes-differ",
-            severity: .info,
-            summary: Localized(
-                en: "nothing was changed, because \(item) is configured differently on these nodes: \(list: nodes)",
-                zh: "节点 \(list: nodes) 上\(item) 的配置与本节点不一致，未做任何修改"
-            ),
-            advice: Localized(
-                en: "make its settings the same on every node, reload, and try again",
-                zh: "请统一各节点的配置，重新加载后再导入"
-            )
-        )
-    }
-
-    static func importNeedsMembers(_ nodes: [NodeName]) -> Message {
-        Message(
-            code: "import-members-absent",
-            severity: .info,
-            summary: Localized(
-                en: "nothing was changed, because these nodes are absent or did not respond: \(list: nodes)",
-                zh: "节点 \(list: nodes) 不在线或没有响应，未做任何修改"
-            ),
-            advice: Localized(
-                en: "try again when every node is up, or remove retired ones with `wxkeeper node remove`",
-                zh: "请等所有节点恢复后再导入；已下线的节点请用 `wxkeeper node remove` 移除"
-            )
         )
     }
 

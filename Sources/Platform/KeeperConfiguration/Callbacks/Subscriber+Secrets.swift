@@ -1,18 +1,6 @@
 import Basics
 
 extension Subscriber {
-    /// Removes the subscribers' copies of the app's keys, so that they keep following the app when its keys change.
-    static func removeInheritedSecrets(in app: inout JSONValue) {
-        guard let callback = app.members["callback"]?.members else { return }
-        guard var items = callback["subscribers"]?.items else { return }
-        for index in items.indices {
-            for key in ["token", "aes-key"] where items[index].members[key] == callback[key] {
-                items[index][at: [key]] = nil
-            }
-        }
-        app[at: ["callback", "subscribers"]] = .list(items)
-    }
-
     /// Fills in missing subscriber secrets in a patch from the app's stored settings.
     ///
     /// A patch replaces the whole list, but the caller cannot read the subscribers' secrets to send them again. So an

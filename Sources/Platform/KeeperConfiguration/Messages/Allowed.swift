@@ -264,8 +264,8 @@ extension Allowed {
     // MARK: Apps
 
     package static let listOfApps = Allowed(
-        en: "a list of apps, unless a client has the admin permission",
-        zh: "应用列表；有 admin 权限的客户端时可以不填"
+        en: "a list of apps, unless node.state is set or a client has the admin permission",
+        zh: "应用列表；设置了 node.state 或有 admin 权限的客户端时可以不填"
     )
 
     package static func displayName(maxLength: Int) -> Allowed {

@@ -30,8 +30,6 @@ final class Reader {
     var allowsSubscriber: (Subscriber.ID, HTTPURL) -> Bool = { _, _ in true }
 
     var storedApps = StoredApps()
-    /// The imported apps that are still defined in the file or the environment.
-    var ignoredApps: [AppID] = []
     /// The places where clients list an app that is not known.
     var unknownApps: [Problem] = []
 
@@ -91,20 +89,6 @@ final class Reader {
             )
             throw makeError()
         }
-    }
-
-    /// Runs `read`, and discards its problems and the unique values that it claimed.
-    ///
-    /// The keys and variables that it read stay known. Warnings about exposed secrets are kept too.
-    func ignoring(_ read: () -> Void) {
-        let before = (errors: errors, warnings: warnings, uniqueValues: uniqueValues)
-        read()
-        let exposures = warnings.dropFirst(before.warnings.count).filter {
-            $0.explanation == .publicConfiguration || $0.explanation == .publicSecretFile
-        }
-        errors = before.errors
-        warnings = before.warnings + exposures
-        uniqueValues = before.uniqueValues
     }
 
     /// Throws if any value was rejected.

@@ -9,41 +9,24 @@ extension App {
     /// Reads `apps`.
     ///
     /// The environment variables apply to one app: the one that `WXKEEPER_APPID` names, or the only app if that is not
-    /// set. If the file has no such app, the variables add it. Imported apps are left out.
-    static func all(in list: ConfigNode, mirrorSupport: MirrorSupport) -> [App] {
-        let reader = list.reader
+    /// set. If the file has no such app, the variables add it.
+    static func all(in list: ConfigNode, mirrorSupport: MirrorSupport, hasState: Bool) -> [App] {
         var sections = list.list(maxCount: maxCount)
         var overriddenIndex = index(overriddenBy: list.variable("WXKEEPER_APPID"), in: sections)
 
         let variables = ["WXKEEPER_APPID", "WXKEEPER_APPSECRET", "WXKEEPER_API"].map(list.variable)
         // If there is no other source of apps, add one anyway, so that the errors name the missing variables.
         let hasAdminKey = list.variable("WXKEEPER_ADMIN_KEY").hasValue
-        let hasOtherSource = reader.file != nil || hasAdminKey || !reader.storedApps.isEmpty
+        let hasOtherSource = list.reader.file != nil || hasAdminKey || hasState
         let usesVariables = variables.contains(where: \.hasValue) || !hasOtherSource
         if usesVariables && overriddenIndex == nil {
             overriddenIndex = sections.count
             sections.append(list.item(at: sections.count, nil))
         }
 
-        return sections.enumerated().compactMap { index, section in
-            let takesVariables = index == overriddenIndex
-            let read = { App(section, takesVariables: takesVariables, mirrorSupport: mirrorSupport) }
-            let id = id(in: appid(in: section, takesVariables: takesVariables))
-            guard reader.storedApps.imported.contains(id) else { return read() }
-
-            // The entry has no effect, so an error in it, such as a deleted secret file, must not stop the node.
-            reader.ignoring { _ = read() }
-            reader.ignoredApps.append(id)
-            return nil
+        return sections.enumerated().map { index, section in
+            App(section, takesVariables: index == overriddenIndex, mirrorSupport: mirrorSupport)
         }
-    }
-
-    private static func appid(in section: ConfigNode, takesVariables: Bool) -> ConfigNode {
-        section.key("appid", or: takesVariables ? "WXKEEPER_APPID" : nil).required
-    }
-
-    private static func id(in appid: ConfigNode) -> AppID {
-        AppID(appid.name(punctuation: appidPunctuation) ?? "")
     }
 
     private static func index(overriddenBy appid: ConfigNode, in sections: [ConfigNode]) -> Int? {
@@ -54,13 +37,14 @@ extension App {
     }
 
     init(_ section: ConfigNode, takesVariables: Bool, mirrorSupport: MirrorSupport) {
-        let appid = Self.appid(in: section, takesVariables: takesVariables)
+        let appid = section.key("appid", or: takesVariables ? "WXKEEPER_APPID" : nil).required
         let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil)
         let api = section.key("api", or: takesVariables ? "WXKEEPER_API" : nil)
         let chosenAPI = api.choice(of: API.allCases)
         let needsToken = chosenAPI != .withoutToken
 
-        self.init(id: Self.id(in: appid), secret: secret.required(if: needsToken).secret())
+        let id = AppID(appid.name(punctuation: Self.appidPunctuation) ?? "")
+        self.init(id: id, secret: secret.required(if: needsToken).secret())
         hasToken = needsToken
         appid.requireUnique(id.rawValue, among: .apps)
         name = Self.displayName(section.key("name")) ?? name

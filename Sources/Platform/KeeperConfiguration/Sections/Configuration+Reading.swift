@@ -13,7 +13,7 @@ extension Configuration {
     /// - Parameters:
     ///   - file: The path of the YAML file, if there is one.
     ///   - environment: The environment variables.
-    ///   - storedApps: Finds the apps that were added or imported at run time.
+    ///   - storedApps: Finds the apps that were added at run time.
     /// - Throws: An error that lists every problem found.
     package init(
         file: String?,
@@ -37,8 +37,9 @@ extension Configuration {
         schedule = Schedule(lease: root.key("cluster").key("lease"), wechat: root.key("wechat"))
 
         reader.storedApps = storedApps?(cluster, node.state) ?? StoredApps()
-        apps = App.all(in: root.key("apps"), mirrorSupport: MirrorSupport(cluster))
-        ignoredApps = reader.ignoredApps
+        // A node with a state directory needs no app to start, because it can get its apps at run time.
+        let hasState = NodeSettings.stateKey(in: root.key("node")).hasValue || !reader.storedApps.isEmpty
+        apps = App.all(in: root.key("apps"), mirrorSupport: MirrorSupport(cluster), hasState: hasState)
         let knownApps = reader.storedApps.known.union(apps.map(\.id))
         clients = Client.all(in: root.key("clients"), knownApps: knownApps)
         if reader.storedApps.toleratesUnknownApps(hasAdmin: hasAdmin) {
@@ -46,7 +47,7 @@ extension Configuration {
         } else {
             reader.errors += reader.unknownApps
         }
-        if apps.isEmpty, reader.storedApps.isEmpty, !root.key("apps").hasValue, !hasAdmin {
+        if apps.isEmpty, !hasState, !root.key("apps").hasValue, !hasAdmin {
             root.key("apps").reject(allowed: .listOfApps)
         }
         alarms = AlarmSettings(root.key("alarms"))

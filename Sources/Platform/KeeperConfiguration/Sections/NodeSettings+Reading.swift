@@ -78,11 +78,15 @@ extension NodeSettings {
         return url
     }
 
+    static func stateKey(in section: ConfigNode) -> ConfigNode {
+        section.key("state", or: "WXKEEPER_STATE")
+    }
+
     /// Reads `node.state`.
     ///
     /// The directory must be writable only if `isEssential` is true. A cluster node can serve tokens without it.
     static func state(in section: ConfigNode, isEssential: Bool) -> String {
-        let value = section.key("state", or: "WXKEEPER_STATE")
+        let value = stateKey(in: section)
         let chosen = value.read(.writableDirectory, value.reader.resolve)
         if isEssential, let chosen, !DirectoryPath.isWritable(chosen) {
             value.reject(allowed: .writableDirectory)

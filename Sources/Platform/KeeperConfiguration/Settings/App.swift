@@ -107,13 +107,6 @@ extension App {
         return .mapping(settings)
     }
 
-    /// The settings that define the same app in the registry, including its secrets.
-    package var importedSettings: JSONValue {
-        var settings = settings(withSecrets: true)
-        Subscriber.removeInheritedSecrets(in: &settings)
-        return settings
-    }
-
     /// Nil for a WeCom app with a token, which has no choice of endpoint.
     private var api: API? {
         hasToken ? API(rawValue: tokenType.name) : .withoutToken

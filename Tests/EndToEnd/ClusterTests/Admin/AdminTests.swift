@@ -57,36 +57,21 @@ import WeChatSimulator
         }
     }
 
-    @Test func `an import needs every member to agree, and does not affect reads`() async throws {
-        try await withCluster { cluster in
-            let admin = cluster.admin(0)
-            let path = "/admin/apps/\(stable)/import"
-            let other = cluster.nodes[2]
-            try await eventually(admin, shows: #""name":"\#(other.name)""#)
-            await other.kill()
-            #expect(try await admin.send("POST", path).text.contains("absent"))
-
-            try other.configure(replacing: "api: stable", with: "api: stable, js-domains: [a.cn]")
-            try await other.start()
-            try await eventually(admin, shows: #""apps_differ":true"#)
-            #expect(try await admin.send("POST", path).text.contains("configured differently"))
-
-            try other.reload(replacing: ", js-domains: [a.cn]", with: "")
-            await cluster.expectNoClientImpact {
-                try await eventually("the import succeeds") { try await admin.send("POST", path).status == 200 }
+    @Test func `an app that moves out of the file keeps its classic token`() async throws {
+        let app = LabApp(classic, .classic)
+        try await withCluster {
+            $0.apps = [app]
+        } do: { cluster in
+            let token = try await cluster.token(of: classic)
+            let path = "/admin/apps/\(classic)"
+            try cluster.reload(replacing: "  - \(app.yaml)", with: "")
+            for index in cluster.nodes.indices {
+                try await eventually("the app is gone") { try await cluster.admin(index).get(path).status == 404 }
             }
-            try await eventually(cluster.admin(2), shows: #""source":"api""#)
-        }
-    }
 
-    @Test func `an import succeeds right after a node starts`() async throws {
-        try await withCluster { cluster in
-            let admin = cluster.admin(0)
-            try await cluster.nodes[2].stop()
-            try await eventually(admin, shows: "node c stopped")
-            try await cluster.nodes[2].start()
+            try await cluster.admin(0).send("PUT", path, json: #"{"secret":"\#(app.secret)","api":"classic"}"#)
 
-            #expect(try await admin.send("POST", "/admin/apps/\(stable)/import").status == 200)
+            #expect(try await cluster.token(of: classic) == token)
         }
     }
 

@@ -20,8 +20,8 @@ import Testing
         } do: { cluster in
             let issuedBefore = cluster.issuedTokens
             try await cluster.waitForHeartbeats()
-            // For a moment after an import, the heartbeats still say that the nodes differ.
-            try await cluster.front.using(key: cluster.plan.adminKey).run("app", "import", classic).checked()
+            // For a moment after a reload, the heartbeats still say that the nodes differ.
+            try cluster.reload(replacing: "can: [call, login]", with: "can: [call]")
             for front in cluster.fronts {
                 let output = try await front.using(key: key).run("drill", "--json").checked()
 

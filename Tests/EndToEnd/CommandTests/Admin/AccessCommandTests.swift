@@ -139,9 +139,9 @@ import WeChatSimulator
 
     @Test func `changing the kind of an app requires its secret`() async throws {
         try await Machine.with { machine in
-            try machine.configure()
+            try machine.sandbox.write("node: { listen: '\(machine.address)' }\napps: []", to: "a.yaml")
             try await machine.serve()
-            try await machine.run("wxkeeper app import \(appid)").checked()
+            try await machine.run("echo \(appSecret) | wxkeeper app add \(appid)").checked()
             let change = "wxkeeper app set \(appid) --force --kind"
 
             #expect(try await machine.run("\(change) wecom --corpid ww1 --unset api").errors.contains("--secret-file"))

@@ -123,10 +123,10 @@ import WeChatSimulator
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve()
-            try await machine.run("wxkeeper app import \(appid) && wxkeeper client add shop --apps all").checked()
+            try await machine.run("wxkeeper client add shop --apps all").checked()
 
             for (command, reason) in [
-                ("wxkeeper app import \(appid)", "already a run-time app"),
+                ("wxkeeper app set \(appid) --name Shop", "Move an app out of the file"),
                 ("wxkeeper client rotate nobody", "no client with this id"),
                 ("wxkeeper client set shop --limits reads", "--limits"),
                 ("for n in $(seq 16); do wxkeeper client rotate shop; done", "already has 16 valid keys"),

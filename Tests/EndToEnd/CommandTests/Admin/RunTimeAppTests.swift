@@ -7,38 +7,33 @@ import WeChatSimulator
     private let asAdmin = "WXKEEPER_KEY=\(clientKey) wxkeeper"
     private let admin = "{ id: ops, key: { value: \(clientKey) }, can: [admin] }"
 
-    @Test func `an app imported from variables keeps its token, and no longer needs them`() async throws {
+    @Test func `an app from variables keeps its token if the node restarts without it and adds it`() async throws {
         try await Machine.with { machine in
-            let program = "WXKEEPER_LISTEN=\(machine.address) wxkeeper"
-            let node = try await machine.serve(
-                "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) \(program) serve"
-            )
-            let rename = "wxkeeper app set \(appid) --name Shop"
-            #expect(try await machine.run(rename).errors.contains("app import \(appid)"))
-
-            try await machine.run("wxkeeper app import \(appid) && \(rename)").checked()
-            #expect(try await machine.run("WXKEEPER_APPID=\(appid) \(program) check").errors.contains("is ignored"))
+            let program = "WXKEEPER_STATE=state WXKEEPER_LISTEN=\(machine.address) wxkeeper"
+            let app = "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) WXKEEPER_API=classic"
+            let node = try await machine.serve("\(app) \(program) serve")
+            let token = try await machine.run("\(program) token").checked()
             await node.kill()
-            try await machine.serve("\(program) serve")
 
-            #expect(try await machine.run("wxkeeper app show \(appid)").output.contains("name: Shop"))
-            #expect(machine.wechat.calls.count { $0.result == .issued || $0.result == .repeated } == 1)
+            try await machine.serve("\(program) serve")
+            try await machine.run("echo \(appSecret) | \(program) app add \(appid) --api classic").checked()
+
+            try await machine.waitUntil("\(program) token", prints: token)
         }
     }
 
-    @Test func `check and reload see an imported app that only a client in the file still lists`() async throws {
+    @Test func `check and reload see a run-time app that a client in the file lists`() async throws {
         try await Machine.with { machine in
-            try machine.configure("clients: [\(admin), { id: shop, key: { value: \(clientKey)2 }, apps: [\(appid)] }]")
+            let node = "node: { listen: '\(machine.address)' }\n"
+            try machine.sandbox.write("\(node)clients: [\(admin)]", to: "a.yaml")
             try await machine.serve()
+            try await machine.run("echo \(appSecret) | \(asAdmin) app add \(appid)").checked()
 
-            let reload = "wxkeeper reload --config a.yaml"
-            try await machine.run("\(asAdmin) app import \(appid)").checked()
-            #expect(try await machine.run(reload).errors.contains("is ignored"))
-
-            try await machine.run("sed -i 2,3d a.yaml").checked()
+            let shop = "{ id: shop, key: { value: \(clientKey)2 }, apps: [\(appid)] }"
+            try machine.sandbox.write("\(node)clients: [\(admin), \(shop)]", to: "a.yaml")
 
             #expect(try await machine.run(check).checked().contains(appid))
-            #expect(try await machine.run(reload).checked().contains("apps: 1"))
+            #expect(try await machine.run("wxkeeper reload --config a.yaml").checked().contains("apps: 1"))
         }
     }
 

@@ -36,12 +36,11 @@ export function readOnlyNote() {
 /** Explains how to edit a read-only app or client. `section` is its section in the configuration file. */
 export function editingHint(entry, section) {
   if (entry.source !== "file") return readOnlyNote();
-  const importHint = section === "apps" && t(" An admin can also import it and edit it here.", "管理员也可以导入后直接在这里修改。");
   return element("p.aside", formatMessage(t(
     `Defined in the configuration file (or the environment). To change it, edit "${section}" there on every node `
       + "and run `systemctl reload wxkeeper`.",
     `该项来自配置文件（或环境变量）。如需修改，请在每个节点上编辑 ${section} 段，再执行 \`systemctl reload wxkeeper\`。`,
-  )), importHint);
+  )));
 }
 
 export function sourceRow(entry) {

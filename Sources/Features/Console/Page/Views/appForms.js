@@ -1,4 +1,4 @@
-// Adding, importing, editing and removing an app, changing its secret, and forcing a refresh.
+// Adding, editing and removing an app, changing its secret, and forcing a refresh.
 
 import {
   addEntry, adminPath, advancedFields, choiceField, editEntry, listField, listValue, requiredName, secretField,
@@ -150,31 +150,6 @@ function appSettings(values) {
     "drop-in": textValue(values, "drop-in"),
     publish: listValue(values, "publish"),
   };
-}
-
-export function showImportApp(app) {
-  async function submit() {
-    const receipt = await request("POST", `${adminPath("apps", app.appid)}/import`);
-    showOutcome(t(`Imported ${appLabel(app)}`, `已导入 ${appLabel(app)}`), t(
-      "You can now edit it here, and delete it from each node's configuration file or environment.",
-      "现在可以在控制台里修改该应用，各节点配置文件或环境变量里的原配置可以删除。",
-    ), receipt);
-  }
-  showForm({
-    title: t(`Import ${appLabel(app)}?`, `导入 ${appLabel(app)}？`),
-    submitLabel: t("Import", "导入"),
-    content: [
-      element("p", t(
-        "This lets you change the app here and with commands. It keeps its settings, secrets and current token.",
-        "导入后可以通过控制台和命令修改该应用。现有配置、密钥和 token 保持不变，不影响业务。",
-      )),
-      notice("warning", t(
-        "Its entry in the configuration file or the environment will be ignored, even if you remove the app later.",
-        "配置文件或环境变量里的原配置将不再生效，即使以后删除该应用也不会恢复。",
-      )),
-    ],
-    submit,
-  });
 }
 
 export function showChangeSecret(app) {

@@ -15,7 +15,7 @@ import {
   badge, button, card, choiceFilter, code, descriptionList, empty, filterText, link, loaded, notice, PAGE_SIZE, pager,
   progressBar, small, table, textFilter, viewHeader,
 } from "../Parts/widgets.js";
-import { refreshButton, showAddApp, showChangeSecret, showEditApp, showImportApp, showRemoveApp } from "./appForms.js";
+import { refreshButton, showAddApp, showChangeSecret, showEditApp, showRemoveApp } from "./appForms.js";
 import { callbackCard } from "./callbackForms.js";
 
 function tokenTypeName(credential) {
@@ -107,7 +107,6 @@ export function appView(appid) {
     app?.name ?? appNames.get(appid) ?? appid,
     subtitle,
     element("a.button", { href: callsHref({ appid }) }, t("View calls", "查看调用")),
-    app?.source === "file" && canEdit() && button(t("Import", "导入"), () => showImportApp(app)),
     isEditable && button(t("Edit", "编辑"), () => showEditApp(app)),
     isEditable && app.has_secret && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app)),
     isEditable && button(t("Remove", "删除"), () => showRemoveApp(app), "risky"),

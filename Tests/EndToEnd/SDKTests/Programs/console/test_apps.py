@@ -68,13 +68,6 @@ def test_edits_every_app_setting_and_keeps_the_others(operator, cluster):
     operator.close_dialog()
 
 
-def test_imports_an_app_from_the_file(operator):
-    operator.page.goto(f"{operator.url}#/apps/wx10")
-    operator.press("Import", "导入")
-    operator.confirm()
-    operator.expect_text("#settings", "Console or API")
-
-
 @both_operators
 @pytest.mark.parametrize("app_count", [27])
 def test_paginates_and_searches_without_losing_focus(operator):
