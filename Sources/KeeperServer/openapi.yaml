@@ -1039,7 +1039,7 @@ components:
         app_count: { type: integer }
     Peer:
       type: object
-      required: [name, address, state, leader, last_seen_ms, ready, faults, unreachable, apps_differ, clients_differ]
+      required: [name, address, state, leader, last_seen_ms, ready, faults, unreachable]
       properties:
         name: { type: string }
         address: { type: string }
@@ -1052,8 +1052,6 @@ components:
         ready: { type: boolean }
         faults: { $ref: "#/components/schemas/Faults" }
         unreachable: { type: array, items: { type: string }, description: The running nodes that it cannot reach. }
-        apps_differ: { type: boolean }
-        clients_differ: { type: boolean }
         version: { type: string }
         configuration: { type: string, description: A fingerprint of the apps and clients in its file. }
         started_at: { type: string, format: date-time }

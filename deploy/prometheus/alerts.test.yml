@@ -55,9 +55,8 @@ tests:
       - { series: 'wxkeeper_member_up{job="node-missing",member="b"}', values: '1x3 0x60' }
       - { series: 'wxkeeper_stale{job="node-missing"}', values: '0x64' }
       - { series: 'wxkeeper_alarms{job="node-crashing",kind="node-crashing"}', values: '_x4 1x60' }
-      - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="reload-failed",kind="reload-failed"}', values: '_x4 1x60' }
-      - { series: 'wxkeeper_alarms{job="clients-differ",kind="clients-differ"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="nodes-differ",kind="nodes-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="webhook-failing",kind="webhook-failing"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="duplicate-node-name",kind="duplicate-node-name"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="certificate-expiring",kind="certificate-expiring"}', values: '_x4 1x60' }
@@ -81,8 +80,7 @@ tests:
       - expr: 'count by (job) (ALERTS{alertstate="pending"})'
         eval_time: 1m45s
         exp_samples:
-          - { labels: '{job="apps-differ"}', value: 1 }
-          - { labels: '{job="clients-differ"}', value: 1 }
+          - { labels: '{job="nodes-differ"}', value: 1 }
           - { labels: '{job="quota-exceeded"}', value: 1 }
           - { labels: '{job="call-log-failing"}', value: 1 }
           - { labels: '{job="inbox-failing"}', value: 1 }
@@ -123,9 +121,8 @@ tests:
           - { labels: '{alertname="WxkeeperNodeMissing",job="node-missing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeCrashing",job="node-crashing",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperNotReady",job="node-not-ready",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperAppsDiffer",job="apps-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperReloadFailed",job="reload-failed",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperClientsDiffer",job="clients-differ",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperNodesDiffer",job="nodes-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperWebhookFailing",job="webhook-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperDuplicateNodeName",job="duplicate-node-name",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateExpiring",job="certificate-expiring",severity="warning"}', value: 1 }

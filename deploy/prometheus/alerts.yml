@@ -225,23 +225,14 @@ groups:
           description: The load balancer is not sending it traffic. See the node's console for the cause.
           runbook: docs/guides/alarms.md
 
-      - alert: WxkeeperAppsDiffer
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="apps-differ"}) > 0
+      - alert: WxkeeperNodesDiffer
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="nodes-differ"}) > 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: The nodes have different apps
-          description: The console shows the node and the app. Make the configurations match, then reload.
-          runbook: docs/guides/alarms.md
-
-      - alert: WxkeeperClientsDiffer
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="clients-differ"}) > 0
-        for: 2m
-        labels: { severity: warning }
-        annotations:
-          summary: The nodes have different clients
+          summary: The nodes have different apps or clients
           description: >-
-            A removed key stays valid as long as any node lists it. The console shows the node and the client.
+            A removed key stays valid as long as any node lists it. The console shows which nodes differ.
           runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRegistry

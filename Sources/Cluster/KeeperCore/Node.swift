@@ -158,8 +158,8 @@ package struct Node: Sendable {
             credentials.ask(waiter, request, isForwarded: isForwarded, &context)
         case .configured(let apps, let changed):
             reconfigure(apps, changed: changed)
-        case .inventoriesCompared(let comparison):
-            state.comparison = comparison
+        case .reloaded(let inventoryDigest):
+            state.me.inventoryDigest = inventoryDigest
         case .clockJumped(let amount):
             checkCredentials(after: ClockJump(clock: .machine, amount: amount))
         case .stepDown:

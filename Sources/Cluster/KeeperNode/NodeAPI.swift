@@ -72,11 +72,6 @@ package protocol NodeAPI: Sendable {
     /// As with `snapshot`, do not hold on to it.
     var diagnosis: Diagnosis { get }
 
-    /// The hashes of the node's apps and clients.
-    ///
-    /// - Complexity: O(n) in the number of apps and clients.
-    var inventory: Inventory { get }
-
     /// The node's metrics since it started.
     var measurements: NodeMetrics { get }
 

@@ -11,7 +11,7 @@ import Synchronization
 import Threads
 import WeChatAPI
 
-/// A running node: the loop around `Node`, and the background work for history, mirrors, alarms and inventories.
+/// A running node: the loop around `Node`, and the background work for history, mirrors and alarms.
 ///
 /// Reads are served from the `ReadTable` on the caller's thread. Only requests that change something reach the loop,
 /// through its `LoopInbox`.
@@ -44,7 +44,6 @@ package final class NodeService: Sendable {
     private let historyWriter: HistoryWriter
     private let historyReader: HistoryReader
     private let mirrors: MirrorWriter
-    private let inventories: InventoryMonitor
     private let memberMonitor: MemberMonitor
     private let alarmMonitor: AlarmMonitor
     /// `run` moves the loop out of here.
@@ -73,7 +72,7 @@ package final class NodeService: Sendable {
         schedule = configuration.schedule
         processDetails = ProcessDetails(version: version)
 
-        let node = Self.makeNode(configuration)
+        let node = Self.makeNode(configuration, file: initial.registry.file)
         let isSingleNode = configuration.cluster == nil
         directory = CurrentDirectory(initial.directory)
         alarms = NodeAlarms(directory: directory, clock: clock)
@@ -112,8 +111,7 @@ package final class NodeService: Sendable {
             processDetails: processDetails,
             clock: clock
         )
-        inventories = InventoryMonitor(initial.registry.file, peers: peers, table: table)
-        ownStatus = OwnStatus(table: table, inventories: inventories, alarms: alarms, processDetails: processDetails)
+        ownStatus = OwnStatus(table: table, alarms: alarms, processDetails: processDetails)
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
@@ -167,7 +165,6 @@ package final class NodeService: Sendable {
             group.addTask { await self.memberMonitor.run() }
             group.addTask { await self.watchAlarms() }
             group.addTask { await self.watchOutcomes() }
-            group.addTask { await self.compareInventories() }
             group.addTask(executorPreference: thread) { await self.relayHints() }
 
             await withTaskExecutorPreference(thread) { await runLoop() }
@@ -225,12 +222,13 @@ package final class NodeService: Sendable {
 
     // MARK: Details
 
-    private static func makeNode(_ configuration: Configuration) -> Node {
-        let me = Member(
+    private static func makeNode(_ configuration: Configuration, file: Directory) -> Node {
+        var me = Member(
             name: configuration.node.id,
             incarnation: .random(in: 1 ... .max),
             address: configuration.node.advertise.text
         )
+        me.inventoryDigest = file.configuration.inventoryDigest
         return Node(
             me: me,
             apps: configuration.apps.compactMap(\.spec),
@@ -262,13 +260,17 @@ package final class NodeService: Sendable {
         let apps = update.directory.configuration.apps.compactMap(\.spec)
         let event: Event = affectsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
         await inbox.send(event, with: update.directory)
-        inventories.configure(update.file)
+
+        let isReload = update.changedApps == nil
+        if isReload {
+            await inbox.send(.reloaded(inventoryDigest: update.file.configuration.inventoryDigest))
+        }
     }
 
     /// Whether this node has the latest run-time apps, and the same configuration file as its peers.
     private func knowsAllApps() -> Bool {
         guard registrar.state.storeError == nil else { return false }
-        return table.node.view.peers.allSatisfy { $0.member.inventoryDigest == inventories.digest }
+        return table.node.differingPeers.isEmpty
     }
 
     private func watchRegistry() async {
@@ -294,12 +296,6 @@ package final class NodeService: Sendable {
         )
         await monitor.run()
     }
-
-    private func compareInventories() async {
-        await inventories.run { comparison in
-            inbox.post(.event(.inventoriesCompared(comparison)))
-        }
-    }
 }
 
 extension NodeService: NodeAPI {
@@ -310,7 +306,6 @@ extension NodeService: NodeAPI {
     package var alarmBoard: AlarmBoard { alarms.board }
     package var isDraining: Bool { table.isDraining }
     package var isReady: Bool { table.isReady }
-    package var inventory: Inventory { inventories.inventory }
     package var measurements: NodeMetrics { reporter.measurements.withLock { $0 } }
 
     package var registryState: Registrar.State { registrar.state }

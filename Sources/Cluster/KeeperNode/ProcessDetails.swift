@@ -22,9 +22,6 @@ final class ProcessDetails: Sendable {
     }
 
     /// Copies the details into `member`.
-    ///
-    /// Call this before reading the inventory digest. A reload changes the digest first and its time last, so the
-    /// opposite order could pair the new time with the old digest.
     func fillIn(_ member: inout Member) {
         member.version = version
         member.secrets = secrets.withLock { $0 }

@@ -44,7 +44,7 @@ package struct ChangeRequest: Sendable {
     }
 
     /// The app or client to change.
-    package var item: Inventory.Item {
+    package var item: DirectoryItem {
         switch action {
         case .putClient(let id, _), .rotateKey(let id, _), .revokeClient(let id): .client(id)
         case .putApp(let id, _), .removeApp(let id): .app(id)

@@ -43,23 +43,23 @@ package struct Registry: Sendable {
     }
 
     /// Nil if there is no such app or client.
-    package func source(of item: Inventory.Item) -> Source? {
+    package func source(of item: DirectoryItem) -> Source? {
         if file.contains(item) { return .file }
         return entry(defining: item) == nil ? nil : .api
     }
 
     /// The version and the author of an app or a client, or nil if it was not added through the API.
-    package func header(of item: Inventory.Item) -> RegistryEntry.Header? {
+    package func header(of item: DirectoryItem) -> RegistryEntry.Header? {
         file.contains(item) ? nil : entry(defining: item)?.header
     }
 
     /// Whether the item was added through the API, and has since been removed or revoked.
-    package func hasRemoved(_ item: Inventory.Item) -> Bool {
+    package func hasRemoved(_ item: DirectoryItem) -> Bool {
         entries[.item(item)]?.isRemoval == true
     }
 
     /// Nil if the item was never added, or has been removed.
-    func entry(defining item: Inventory.Item) -> RegistryEntry? {
+    func entry(defining item: DirectoryItem) -> RegistryEntry? {
         guard let entry = entries[.item(item)], !entry.isRemoval else { return nil }
         return entry
     }
@@ -127,9 +127,9 @@ package struct Registry: Sendable {
     // MARK: Conflicts and failures
 
     /// Returns the entries that share a name or a mirror key with an item in `configuration`, in sorted order.
-    package func conflicts(with configuration: Configuration) -> [Inventory.Item] {
+    package func conflicts(with configuration: Configuration) -> [DirectoryItem] {
         let fileItems =
-            configuration.apps.map { Inventory.Item.app($0.id) } + configuration.clients.map { .client($0.id) }
+            configuration.apps.map { DirectoryItem.app($0.id) } + configuration.clients.map { .client($0.id) }
         var conflicts = Set(fileItems.filter { entry(defining: $0) != nil })
 
         let fileMirrors = configuration.mirrorNames
@@ -142,14 +142,14 @@ package struct Registry: Sendable {
     }
 
     /// The conflicts that reloading with this configuration would add to the existing ones.
-    package func newConflicts(with configuration: Configuration) -> [Inventory.Item] {
+    package func newConflicts(with configuration: Configuration) -> [DirectoryItem] {
         let known = Set(conflicts(with: file.configuration))
         return conflicts(with: configuration).filter { !known.contains($0) }
     }
 
     /// The first conflict with the file, and the first entry that cannot be used.
     var failures: [RegistryFailure] {
-        var unusable: [Inventory.Item] = []
+        var unusable: [DirectoryItem] = []
         for (name, entry) in entries {
             if case .item(let item) = name, case .unusable = entry.content {
                 unusable.append(item)
@@ -166,7 +166,7 @@ extension Configuration {
 }
 
 extension Directory {
-    func contains(_ item: Inventory.Item) -> Bool {
+    func contains(_ item: DirectoryItem) -> Bool {
         switch item {
         case .app(let id): app(id: id.rawValue) != nil
         case .client(let id): client(id: id) != nil

@@ -6,7 +6,7 @@ package import KeeperCore
 package struct RegistryEntry: Sendable, CustomReflectable {
     /// What an entry is about.
     package enum Name: Hashable, Codable, Sendable {
-        case item(Inventory.Item)
+        case item(DirectoryItem)
         /// A key, identified by its hex-encoded SHA-256 digest.
         ///
         /// Its client may be defined in the file or through the API.

@@ -7,7 +7,7 @@ package enum RegistryFailure: Hashable, Sendable {
     /// The node cannot write its own copy.
     case unsaved(StoreError)
     /// The node's configuration file defines the same item, or another app with the same mirror key.
-    case conflict(Inventory.Item)
+    case conflict(DirectoryItem)
     /// The node ignores the item because it cannot parse settings written by a newer version.
-    case unusable(Inventory.Item)
+    case unusable(DirectoryItem)
 }

@@ -55,7 +55,7 @@ extension NodeName: Localizable {
     package func text(in language: Language) -> String { rawValue.text(in: language) }
 }
 
-extension Inventory.Item: Localizable {
+extension DirectoryItem: Localizable {
     /// The item's kind and id, such as `client shop`.
     package func text(in language: Language) -> String {
         switch self {

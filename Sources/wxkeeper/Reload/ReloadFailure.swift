@@ -9,5 +9,5 @@ package enum ReloadFailure: Hashable, Sendable {
     /// The new configuration would lock every caller out.
     case noClients
     /// The new configuration has the same name or mirror as an item that was added at run time.
-    case conflict(Inventory.Item)
+    case conflict(DirectoryItem)
 }

@@ -99,24 +99,14 @@ import Testing
         #expect(cluster.probes == 0)
     }
 
-    @Test func `a difference raises one alarm for all peers, and excess differences are summarized`() {
-        let node = NodeName("a")
-        let peers = [NodeName("b"), NodeName("c")]
-        let ours = inventory(of: (1...8).map { .client("client\($0)") })
-        let differences = peers.flatMap { ours.differences(from: inventory(of: []), of: $0) }
+    @Test func `only the node that differs from the leader raises the alarm`() {
+        let cluster = SimulatedCluster([.stable])
+        let edited = cluster.follower
+        edited.handle(.reloaded(inventoryDigest: Fingerprint("edited")))
+        cluster.run(for: 5)
 
-        let alarms = Comparison(differences, on: node).alarms
-        #expect(alarms.first == .differs(.onlyHere(.client("client1")), node: node, peers: peers))
-        #expect(alarms.last == .moreDifferences(.clientsDiffer, count: 3))
-        #expect(alarms.count == 6)
-    }
-
-    private func inventory(of items: [Inventory.Item]) -> Inventory {
-        var inventory = Inventory(items: [:], digest: Fingerprint(""))
-        for item in items {
-            inventory.items[item] = [.keys: Fingerprint("keys")]
-        }
-        return inventory
+        let alarms = cluster.running.flatMap { $0.snapshot.alarms(at: $0.now) }
+        #expect(alarms == [.nodesDiffer(node: edited.name, peers: [cluster.leader.name])])
     }
 }
 
@@ -127,6 +117,6 @@ extension SimulatedCluster {
         for node in running {
             node.failingFetches[.stable] = node === updated ? nil : .rejected(Rejection(errcode: 40125, .stop))
         }
-        updated?.inventoryDigest = Fingerprint(newSecret)
+        updated?.handle(.reloaded(inventoryDigest: Fingerprint(newSecret)))
     }
 }

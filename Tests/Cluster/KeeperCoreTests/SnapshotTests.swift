@@ -108,19 +108,16 @@ import Testing
         #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == nil)
     }
 
-    @Test func `a missing token is not blamed on a mismatch in another app`() {
+    @Test func `a missing token is not blamed on a leader that differs but has the same apps`() {
         let cluster = SimulatedCluster([.stable])
-        let reading = readMissingToken(in: cluster, differences: [.onlyHere(.app(AppID("another")))])
+        let reading = readMissingToken(in: cluster, hasLeadersApps: true)
         #expect(reading == .missing(nil, retryAfter: .seconds(1)))
     }
 
-    @Test func `a missing token is blamed on its app's mismatch, even if many other apps differ`() {
+    @Test func `a missing token is blamed on a leader with other apps`() {
         let cluster = SimulatedCluster([.stable])
-        let own = Difference.Kind.onlyHere(.app(CredentialID.stable.app))
-        let others = (1...8).map { Difference.Kind.onlyHere(.app(AppID("another\($0)"))) }
-
-        let reading = readMissingToken(in: cluster, differences: others + [own])
-        let alarm = ClusterAlarm.differs(own, node: cluster.follower.name, peers: [cluster.leader.name])
+        let reading = readMissingToken(in: cluster, hasLeadersApps: false)
+        let alarm = ClusterAlarm.nodesDiffer(node: cluster.follower.name, peers: [cluster.leader.name])
         #expect(reading == .missing(.alarm(alarm), retryAfter: .seconds(1)))
     }
 
@@ -151,14 +148,15 @@ import Testing
         #expect(status.health.unhealthyAppCount == 0)
     }
 
-    /// Reads the stable token from a follower that doesn't have it.
-    ///
-    /// `differences` describes how the follower's configuration differs from the leader's.
-    private func readMissingToken(in cluster: SimulatedCluster, differences: [Difference.Kind]) -> TokenReading {
+    /// Reads the stable token from a follower that doesn't have it, and whose file differs from the leader's.
+    private func readMissingToken(in cluster: SimulatedCluster, hasLeadersApps: Bool) -> TokenReading {
         let node = cluster.follower
         var snapshot = node.snapshot
         snapshot.upsert(CredentialState(spec: .stable))
-        snapshot.node.comparison = Comparison(differences.map { Difference(cluster.leader.name, $0) }, on: node.name)
+        snapshot.node.me.inventoryDigest = Fingerprint("edited")
+        if !hasLeadersApps {
+            snapshot.node.me.appsDigest = 0
+        }
         return snapshot.read(.stable, at: node.now)
     }
 }

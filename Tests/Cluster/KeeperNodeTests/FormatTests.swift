@@ -65,7 +65,6 @@ import Testing
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"forced": {}}}}}"#,
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"lookup": {}}}}}"#,
         #"{"stepDown": {"client": "ops"}}"#,
-        #"{"inventory": {}}"#,
         #"{"status": {}}"#,
         #"{"hasValidKey": {"client": "shop"}}"#,
         #"{"outcomes": {}}"#,
@@ -81,14 +80,14 @@ import Testing
 
     @Test func `the format of the recipient's name is stable`() throws {
         let request = """
-            {"nonce": 1, "operation": {"inventory": {}}, "recipient": 2, "recipientName": "b",
+            {"nonce": 1, "operation": {"status": {}}, "recipient": 2, "recipientName": "b",
              "time": {"nanoseconds": 3}}
             """
         try expectRoundTrip(of: PeerRequest.self, request)
     }
 
     @Test func `the labels for encrypting peer messages are stable`() throws {
-        let request = #"{"nonce": 1, "operation": {"inventory": {}}, "recipient": 2, "time": {"nanoseconds": 3}}"#
+        let request = #"{"nonce": 1, "operation": {"status": {}}, "recipient": 2, "time": {"nanoseconds": 3}}"#
         #expect(PeerRequest.purpose(in: "prod") == "peers prod")
         #expect(PeerRequest.context == "request")
         #expect(try decode(PeerRequest.self, request).replyContext == "reply 1")
@@ -102,7 +101,6 @@ import Testing
         {"response": {"_0": {"token": {"_0":
           {"credential": \(credential), "isRefreshed": true, "isStillValid": false, "time": {"nanoseconds": 1}}}}}}
         """,
-        #"{"inventory": {"_0": {"digest": "dd", "items": [{"app": {"_0": "wx1"}}, {"secret": "ss"}]}}}"#,
         #"{"hasValidKey": {"_0": true}}"#,
         #"{"stepDown": {"_0": {"handedOver": {"_1": 4, "gap": \#(second), "to": "b"}}}}"#,
         #"{"stepDown": {"_0": {"notLeader": {}}}}"#,

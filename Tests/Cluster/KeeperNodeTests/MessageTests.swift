@@ -47,16 +47,4 @@ import WeChatAPI
     @Test func `a state file that cannot be saved is critical, whatever the reason`() {
         #expect(ClusterAlarm.stateFile(.systemError(Excerpt("Input/output error"))).message.severity == .critical)
     }
-
-    @Test func `a mismatch message says which node has the app`() {
-        let here = ClusterAlarm.differs(
-            .onlyHere(.app(shop)),
-            node: NodeName("a"),
-            peers: [NodeName("b"), NodeName("c")]
-        )
-        let there = ClusterAlarm.differs(.onlyThere(.app(shop)), node: NodeName("a"), peers: [NodeName("b")])
-
-        #expect(here.message.text() == "app wx1 is configured on node a, but not on b, c")
-        #expect(there.message.text() == "app wx1 is configured on node b, but not on a")
-    }
 }

@@ -40,7 +40,6 @@ final class FakeNode: NodeAPI {
     let keyring = Keyring(Secret("a cluster secret for tests"))
     let directory: CurrentDirectory
     let measurements = NodeMetrics()
-    let inventory = Inventory(items: [:], digest: Fingerprint("none"))
     private let current: Mutex<State>
 
     init(_ configuration: Configuration) {

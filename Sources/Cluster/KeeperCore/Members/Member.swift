@@ -19,7 +19,9 @@ package struct Member: Hashable, Codable, Sendable {
     /// that, because it also covers clients, secrets and other settings.
     package var appsDigest: UInt64 = 0
     var appCount = 0
-    /// `Inventory.digest`, set by the shell.
+    /// A hash of the apps and clients in the node's file.
+    ///
+    /// It covers secrets, so never display it.
     package var inventoryDigest: Fingerprint?
     /// Set by the shell, and nil on a single node.
     package var secrets: SecretUse?

@@ -13,10 +13,8 @@ package enum ClusterAlarm: Hashable, Sendable {
     case noLeader
     /// The node at this address has our name.
     case duplicateNodeName(address: String)
-    /// `node` has the same configuration difference with each of `peers`.
-    case differs(Difference.Kind, node: NodeName, peers: [NodeName])
-    /// Summarizes the differences that are not reported individually. The kind is `appsDiffer` or `clientsDiffer`.
-    case moreDifferences(Kind, count: Int)
+    /// The apps or clients in the files of `peers` are not the same as on `node`.
+    case nodesDiffer(node: NodeName, peers: [NodeName])
 
     // About one token or ticket.
 
@@ -44,8 +42,7 @@ package enum ClusterAlarm: Hashable, Sendable {
         case noToken = "no-token"
         case classicExpiring = "classic-expiring"
         case duplicateNodeName = "duplicate-node-name"
-        case clientsDiffer = "clients-differ"
-        case appsDiffer = "apps-differ"
+        case nodesDiffer = "nodes-differ"
         case stopped = "credentials-rejected"
         case addressRejected = "address-rejected"
         case externalRotation = "external-rotation"
@@ -62,8 +59,7 @@ package enum ClusterAlarm: Hashable, Sendable {
         case .foreignData: .foreignData
         case .noLeader: .noLeader
         case .duplicateNodeName: .duplicateNodeName
-        case .differs(let difference, _, _): difference.alarmKind
-        case .moreDifferences(let kind, _): kind
+        case .nodesDiffer: .nodesDiffer
         case .noToken: .noToken
         case .classicExpiring: .classicExpiring
         case .stopped: .stopped

@@ -13,8 +13,6 @@ package struct NodeState: Sendable {
     ///
     /// To find out who is up, use `view`.
     package var heartbeats: [SeenMember] = []
-    /// How the other nodes' configurations differ from this node's.
-    package var comparison = Comparison()
     /// When the loop last ran.
     package var lastEventAt = Instant.origin
     var duplicateName: DuplicateName?
@@ -79,6 +77,11 @@ package struct NodeState: Sendable {
     package func hasDuplicateName(at now: Instant) -> Bool {
         guard let duplicateName else { return false }
         return now < duplicateName.until
+    }
+
+    /// The peers whose files have other apps or clients than this node's.
+    package var differingPeers: [NodeName] {
+        view.peers.filter { $0.member.inventoryDigest != me.inventoryDigest }.map(\.name)
     }
 
     /// The current leader, or nil if there is none or its lease has expired.

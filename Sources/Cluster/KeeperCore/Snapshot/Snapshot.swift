@@ -102,11 +102,9 @@ package struct Snapshot: Sendable {
         guard !node.isDraining else { return nil }
         if let alarm = storeOrLeaseAlarm(at: now) { return .alarm(alarm) }
 
-        // If this app is configured differently on the leader, the leader may never fetch it. Differences in other apps
-        // are irrelevant, and the caller may not have permission to see them.
-        guard let leader = node.holder?.name else { return nil }
-        guard let difference = node.comparison.difference(in: state.id.app, from: leader) else { return nil }
-        return .alarm(.differs(difference, node: node.me.name, peers: [leader]))
+        // A leader with other apps may never fetch this one.
+        guard node.holder?.appsDigest != node.me.appsDigest else { return nil }
+        return differenceFromLeader.map(Unavailability.alarm)
     }
 
     // MARK: Health
@@ -217,7 +215,10 @@ package struct Snapshot: Sendable {
             alarms.append(.duplicateNodeName(address: duplicate.address))
         }
         alarms += appAlarms(at: now).filter { node.reports($0, at: now) }
-        return alarms + differencesFromLeader
+        if let alarm = differenceFromLeader {
+            alarms.append(alarm)
+        }
+        return alarms
     }
 
     /// The alarms about apps that another node should raise.
@@ -249,11 +250,9 @@ package struct Snapshot: Sendable {
         return node.leader(at: now) == nil ? .noLeader : nil
     }
 
-    /// The alarms for differences from the leader's configuration.
-    ///
-    /// The leader is the reference, so the follower raises them.
-    private var differencesFromLeader: [ClusterAlarm] {
-        guard let leader = node.holder else { return [] }
-        return node.comparison.alarmsByPeer[leader.name, default: []]
+    /// The leader's configuration is the reference, so only a follower that differs from it raises the alarm.
+    private var differenceFromLeader: ClusterAlarm? {
+        guard let leader = node.holder, node.differingPeers.contains(leader.name) else { return nil }
+        return .nodesDiffer(node: node.me.name, peers: [leader.name])
     }
 }

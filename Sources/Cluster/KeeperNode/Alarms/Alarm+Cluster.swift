@@ -22,10 +22,7 @@ extension Alarm {
         case .foreignData:
             isUrgent = true
             isLogged = true
-        case .duplicateNodeName, .moreDifferences:
-            isLogged = true
-        case .differs(let difference, _, _):
-            subject.name = difference.item?.name
+        case .duplicateNodeName, .nodesDiffer:
             isLogged = true
         case .noToken(let id, _):
             // If a stopped app has no token either, the first message must say so.

@@ -85,8 +85,11 @@ package struct Diagnosis: Sendable {
         var alarms = addressRejections + status.alarms + snapshot.unownedAlarms(at: now)
 
         // A node raises an alarm only if it differs from the leader, but its console compares it with every other node.
-        alarms.removeAll { [.notReady, .appsDiffer, .clientsDiffer].contains($0.kind) }
-        alarms += snapshot.node.comparison.alarms
+        alarms.removeAll { [.notReady, .nodesDiffer].contains($0.kind) }
+        let differingPeers = snapshot.node.differingPeers
+        if !differingPeers.isEmpty {
+            alarms.append(.nodesDiffer(node: snapshot.node.me.name, peers: differingPeers))
+        }
 
         // The alarm about a missing token already says why the call failed.
         let idsWithoutToken = Set(alarms.filter { $0.kind == .noToken }.map(\.credentialID))

@@ -3,14 +3,12 @@ import KeeperCore
 /// Completes this node's status with what the core does not know.
 struct OwnStatus: Sendable {
     let table: ReadTable
-    let inventories: InventoryMonitor
     let alarms: NodeAlarms
     let processDetails: ProcessDetails
 
     func completing(_ status: Member) -> Member {
         var status = status
         processDetails.fillIn(&status)
-        status.inventoryDigest = inventories.digest
         status.problems = alarms.forHeartbeat
         status.isReady = table.isReady
         status.hasToken = table.hasToken

@@ -60,21 +60,24 @@ extension ClusterAlarm {
                 ),
                 advice: Localized(en: "give each node its own node.id", zh: "请为每个节点设置不同的 node.id")
             )
-        case .differs(let difference, let node, let peers):
-            difference.message(between: node, and: peers)
-        case .moreDifferences(_, let count):
+        case .nodesDiffer(let node, let peers):
             Message(
-                code: "more-differences",
+                code: "nodes-differ",
                 severity: .warning,
                 summary: Localized(
-                    en: "the nodes' configurations have more differences (\(count))",
-                    zh: "各节点的配置另有 \(count) 处不一致"
+                    en: "apps or clients are configured differently on node \(node) than on \(list: peers)",
+                    zh: "节点 \(node) 的应用或客户端配置与 \(list: peers) 不一致"
                 ),
                 advice: Localized(
                     en: """
-                        copy apps and clients from one node to all the others, then reload (`systemctl reload wxkeeper`)
+                        make apps and clients the same on every node, including their secrets and keys, then reload \
+                        (`systemctl reload wxkeeper`). Until then, only the leader's apps get tokens, and an old key \
+                        works on any node that still has it
                         """,
-                    zh: "请以一个节点为准，把 apps 和 clients 复制到其他节点，然后重新加载（`systemctl reload wxkeeper`）"
+                    zh: """
+                        请统一各节点的 apps 和 clients（包括引用的密钥），然后重新加载（`systemctl reload wxkeeper`）。\
+                        在此之前，只有 leader 上的应用才会刷新 token，旧密钥在仍保留它的节点上继续有效
+                        """
                 )
             )
         case .noToken(let app, let failure):

@@ -17,8 +17,6 @@ struct PeerClient: Sendable {
     /// Starts the reason for a failed handshake, which needs different advice than a network error.
     static let tlsFailurePrefix = "TLS failed: "
 
-    /// A difference must appear in the console within ten seconds, even if its details are unknown.
-    private static let inventoryTimeout = Duration.seconds(5)
     /// Allows one retry, because a node that rejects our timestamp replies with the time to use.
     private static let maxAttempts = 2
     /// Each node gets a third of the forwards, so that two unresponsive nodes leave room for a new leader.
@@ -66,13 +64,6 @@ struct PeerClient: Sendable {
             throw .forwardFailed(to: leader, error: "unexpected response")
         }
         return outcome
-    }
-
-    /// Asks a node for the hashes of its apps and clients, and returns nil if it does not respond.
-    func inventory(of node: Member) async -> Inventory? {
-        let reply = try? await ask(.inventory, of: node, timeout: Self.inventoryTimeout)
-        guard case .inventory(let inventory) = reply else { return nil }
-        return inventory
     }
 
     /// Asks a node for its status.
@@ -146,7 +137,7 @@ struct PeerClient: Sendable {
                 throw Failure(reason: error)
             }
             switch reply {
-            case .response, .inventory, .status, .outcomes, .stepDown, .caughtUp, .hasValidKey: return reply
+            case .response, .status, .outcomes, .stepDown, .caughtUp, .hasValidKey: return reply
             case .wrongTime(let correctTime): theirTime = correctTime
             case .wrongRecipient: throw Failure(reason: "another process is now using its address")
             }

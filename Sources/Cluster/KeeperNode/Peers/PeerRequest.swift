@@ -12,7 +12,6 @@ import KeeperRegistry
 struct PeerRequest: Codable {
     enum Operation: Codable {
         case refresh(RefreshRequest)
-        case inventory
         case status
         case outcomes
         /// An operator has asked the leader to step down.
@@ -27,7 +26,7 @@ struct PeerRequest: Codable {
         /// Whether the sender only wants information, so that repeating the request is harmless.
         var isQuery: Bool {
             switch self {
-            case .inventory, .status, .outcomes, .hasValidKey: true
+            case .status, .outcomes, .hasValidKey: true
             // A lookup can make the recipient call WeChat, but never in a way that replaces a token.
             case .refresh(let request): request.reason == .lookup
             case .stepDown, .catchUp: false
@@ -35,11 +34,9 @@ struct PeerRequest: Codable {
         }
 
         /// The maximum reply size.
-        ///
-        /// An inventory can have 30,000 apps and clients, at up to 250 bytes each.
         var maxReplyBytes: Int {
             switch self {
-            case .inventory, .outcomes: 16 << 20
+            case .outcomes: 16 << 20
             case .refresh, .status, .stepDown, .catchUp, .hasValidKey: 1 << 20
             }
         }
@@ -47,7 +44,6 @@ struct PeerRequest: Codable {
 
     enum Reply: Codable, Equatable {
         case response(RefreshResponse)
-        case inventory(Inventory)
         case status(Member)
         case outcomes(OutcomeReport)
         case stepDown(StepDownOutcome)

@@ -58,8 +58,6 @@ package final class PeerResponder: Sendable {
         case .refresh(let request):
             logger.debug("forwarded refresh", metadata: ["app.id": "\(request.credentialID)"])
             return .response(await node.refresh(request, isForwarded: true))
-        case .inventory:
-            return .inventory(node.inventory)
         case .status:
             return .status(node.me)
         case .hasValidKey(let client):

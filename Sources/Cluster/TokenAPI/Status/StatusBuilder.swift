@@ -116,7 +116,6 @@ struct StatusBuilder {
         // The view has only the core's part of this node's own status.
         let details = member.incarnation == me.incarnation ? me : member
         let leader = status.health.leader ?? snapshot.node.view.leaderNamedByPeers?.name
-        let differences = snapshot.node.comparison.alarmsByPeer[member.name, default: []]
         return StatusDocument.Peer(
             name: member.name.rawValue,
             address: member.address,
@@ -129,8 +128,6 @@ struct StatusBuilder {
             ready: details.isReady,
             faults: details.faults,
             unreachable: details.unreachablePeers,
-            appsDiffer: differences.contains { $0.kind == .appsDiffer },
-            clientsDiffer: differences.contains { $0.kind == .clientsDiffer },
             version: details.version,
             configuration: details.inventoryDigest.map { keyring.label(forHash: $0.rawValue) },
             startedAt: details.startedAt.map(timeText),

@@ -99,10 +99,6 @@ package struct StatusDocument: Codable, Sendable {
         package var faults: [NodeFault]
         /// The running nodes that it cannot reach.
         package var unreachable: [NodeName]
-        /// Whether this node and the responding node have different apps.
-        package var appsDiffer: Bool
-        /// Whether this node and the responding node have different clients.
-        package var clientsDiffer: Bool
         /// The version of wxkeeper that it runs.
         package var version: String?
         /// A fingerprint of the apps and clients in the node's configuration file, for comparing nodes.

@@ -29,7 +29,7 @@ extension Message {
     )
 
     /// Omits the name, in case the caller pasted a key there by mistake.
-    package static func noSuchItem(like item: Inventory.Item) -> Message {
+    package static func noSuchItem(like item: DirectoryItem) -> Message {
         guard case .client = item else { return .appNotFound }
         return Message(
             code: "no-such-client",
@@ -42,7 +42,7 @@ extension Message {
         )
     }
 
-    package static func definedInFile(_ item: Inventory.Item) -> Message {
+    package static func definedInFile(_ item: DirectoryItem) -> Message {
         let advice =
             switch item {
             case .app:
@@ -73,7 +73,7 @@ extension Message {
         )
     }
 
-    package static func alreadyExists(_ item: Inventory.Item) -> Message {
+    package static func alreadyExists(_ item: DirectoryItem) -> Message {
         Message(
             code: "already-exists",
             severity: .info,
@@ -105,7 +105,7 @@ extension Message {
         )
     )
 
-    package static func lastAdmin(_ item: Inventory.Item) -> Message {
+    package static func lastAdmin(_ item: DirectoryItem) -> Message {
         Message(
             code: "last-admin",
             severity: .info,
@@ -120,7 +120,7 @@ extension Message {
         )
     }
 
-    package static func tooManyKeys(_ item: Inventory.Item, count: Int) -> Message {
+    package static func tooManyKeys(_ item: DirectoryItem, count: Int) -> Message {
         Message(
             code: "too-many-keys",
             severity: .info,

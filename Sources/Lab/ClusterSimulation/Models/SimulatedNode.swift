@@ -28,8 +28,6 @@ final class SimulatedNode {
     var failingFetches: [CredentialID: CallOutcome] = [:]
     var failingChecks: [CredentialID: FetchFailure] = [:]
     var failsConnectivityCheck = false
-    /// See `Member.inventoryDigest`.
-    var inventoryDigest: Fingerprint?
 
     private(set) var isRunning = false
     /// Incremented on every start and kill, so that events for an old process are dropped.
@@ -337,7 +335,6 @@ final class SimulatedNode {
         var status = status
         status.isReady = snapshot.reasonsNotReady(at: now).isEmpty
         status.hasToken = snapshot.hasToken(at: now)
-        status.inventoryDigest = inventoryDigest
         return status
     }
 

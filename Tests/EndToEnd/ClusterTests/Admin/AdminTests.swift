@@ -135,7 +135,7 @@ import WeChatSimulator
             $0.nodes = 2
         } do: { cluster in
             try cluster.nodes[1].reload(replacing: cluster.plan.callerKey, with: "a-key-that-only-node-b-knows")
-            try await eventually(cluster.admin(0), shows: #""clients_differ":true"#)
+            try await eventually(cluster.admin(0), shows: "nodes-differ")
 
             let command = try await cluster.admin(0).run("client", "revoke", "caller")
 

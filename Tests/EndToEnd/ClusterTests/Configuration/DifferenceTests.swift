@@ -6,13 +6,6 @@ import WeChatSimulator
 
 /// Tests configuration drift between nodes.
 @Suite(.throttled) struct DifferenceTests {
-    /// An edit to one node's configuration, and the message that `/status` should show for it.
-    private struct Edit {
-        let old: String
-        let new: String
-        let message: String
-    }
-
     private static let shop =
         #"{ id: shop, key: { value: "0123456789abcdef0123456789abcdef" }, apps: all, can: [read] }"#
 
@@ -20,43 +13,19 @@ import WeChatSimulator
         try await withCluster {
             $0.clients = [Self.shop]
         } do: { cluster in
-            let editedNode = try await cluster.follower()
+            let editedNode = cluster.nodes[1]
             let edits = [
-                Edit(
-                    old: "id: shop",
-                    new: "id: leaked",
-                    message: "client leaked is configured on node \(editedNode.name), but not on"
-                ),
-                Edit(
-                    old: "0123456789abcdef0123",
-                    new: "3210456789abcdef0123",
-                    message: "client shop has different keys"
-                ),
-                Edit(
-                    old: "can: [read] }",
-                    new: "can: [read, operate] }",
-                    message: "client shop has different permissions"
-                ),
-                Edit(
-                    old: "can: [read] }",
-                    new: "can: [read], from: [10.0.0.0/8] }",
-                    message: "client shop has different permissions"
-                ),
-                Edit(
-                    old: cluster.plan.apps[0].secret,
-                    new: "another-secret-0123456789",
-                    message: "app \(stable) has a different AppSecret"
-                ),
-                Edit(
-                    old: "api: stable",
-                    new: "api: stable, drop-in: appsecret",
-                    message: "app \(stable) has different settings"
-                ),
+                (old: "id: shop", new: "id: leaked"),
+                (old: "0123456789abcdef0123", new: "3210456789abcdef0123"),
+                (old: "can: [read] }", new: "can: [read, operate] }"),
+                (old: "can: [read] }", new: "can: [read], from: [10.0.0.0/8] }"),
+                (old: cluster.plan.apps[0].secret, new: "another-secret-0123456789"),
+                (old: "api: stable", new: "api: stable, drop-in: appsecret"),
             ]
 
             for edit in edits {
                 try editedNode.reload(replacing: edit.old, with: edit.new)
-                try await cluster.waitUntilAllNodesShow(edit.message)
+                try await waitUntilNodeBDiffers(in: cluster)
 
                 try editedNode.reload(replacing: edit.new, with: edit.old)
                 try await cluster.waitUntilAllNodesShow("everything is working")
@@ -77,7 +46,7 @@ import WeChatSimulator
             for node in cluster.nodes where node.name != "b" {
                 try node.reload(replacing: "  - " + Self.shop, with: "")
             }
-            try await cluster.waitUntilAllNodesShow("client shop is configured on node b")
+            try await waitUntilNodeBDiffers(in: cluster)
         }
     }
 
@@ -124,6 +93,13 @@ import WeChatSimulator
             try await eventually("the published copy is gone") {
                 try await cluster.redis.run("EXISTS", "office-token") == "0"
             }
+        }
+    }
+
+    private func waitUntilNodeBDiffers(in cluster: Cluster) async throws {
+        for node in cluster.nodes {
+            let others = node.name == "b" ? "a, c" : "b"
+            try await eventually(node.http, shows: "configured differently on node \(node.name) than on \(others)")
         }
     }
 }

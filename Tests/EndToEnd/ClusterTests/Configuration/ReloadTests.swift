@@ -59,7 +59,7 @@ import WeChatSimulator
             try await cluster.waitForHeartbeats()
             try cluster.nodes[1].reload(replacing: "can: [call, login]", with: "can: [call]")
             try await eventually(cluster.nodes[0].http, shows: "reloaded_at")
-            try await eventually(cluster.nodes[0].http, shows: #""clients_differ":true"#)
+            try await eventually(cluster.nodes[0].http, shows: "nodes-differ")
 
             let body = try await cluster.nodes[0].http.get("/status").body
             let nodes = try JSON.decode(Status.self, from: body, snakeCase: true).nodes

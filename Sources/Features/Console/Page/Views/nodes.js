@@ -100,8 +100,9 @@ function nodeBadge(node) {
   if (node.crashed) return badge("critical", t(`Crashed ${downtime} ago`, `${downtime}前崩溃`));
   if (node.state === "lost") return badge("critical", t(`Lost ${downtime} ago`, `已失联 ${downtime}`));
   if (node.faults.length > 0) return badge("warning", t("Degraded", "部分故障"));
-  if (node.clients_differ) return badge("warning", t("Clients differ", "客户端配置不一致"));
-  if (node.apps_differ) return badge("warning", t("Apps differ", "应用配置不一致"));
+  const own = status.nodes.find(other => other.name === status.node.name);
+  const differs = own && node.configuration !== own.configuration;
+  if (differs) return badge("warning", t("Configuration differs", "配置不一致"));
   return badge("healthy", t("Up", "在线"));
 }
 
