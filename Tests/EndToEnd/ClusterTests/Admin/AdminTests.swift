@@ -1,4 +1,5 @@
 import CurlClient
+import KeeperCore
 import TestSupport
 import Testing
 import WeChatSimulator
