@@ -172,7 +172,7 @@ import Testing
     @Test func `a reload compares every section and every schedule setting`() throws {
         let configuration = try read("")
 
-        #expect(Mirror(reflecting: configuration).children.count == 9)
+        #expect(Mirror(reflecting: configuration).children.count == 8)
         #expect(Mirror(reflecting: configuration.schedule).children.count == 8)
     }
 }

@@ -72,7 +72,9 @@ import WeChatSimulator
 
             try await cluster.admin(0).send("PUT", path, json: #"{"secret":"\#(app.secret)","api":"classic"}"#)
 
-            #expect(try await cluster.token(of: classic) == token)
+            for node in cluster.nodes {
+                try await eventually("the node serves the same token") { await node.http.token(of: classic) == token }
+            }
         }
     }
 
