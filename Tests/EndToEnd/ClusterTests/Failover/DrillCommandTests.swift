@@ -21,7 +21,10 @@ import Testing
             let issuedBefore = cluster.issuedTokens
             try await cluster.waitForHeartbeats()
             // For a moment after a reload, the heartbeats still say that the nodes differ.
-            try cluster.reload(replacing: "can: [call, login]", with: "can: [call]")
+            for node in cluster.nodes {
+                try node.configure(replacing: "can: [call, login]", with: "can: [call]")
+                try await ProcessResult(running: "wxkeeper", ["reload", "--config", node.file]).checked()
+            }
             for front in cluster.fronts {
                 let output = try await front.using(key: key).run("drill", "--json").checked()
 
