@@ -158,8 +158,9 @@ package struct Node: Sendable {
             credentials.ask(waiter, request, isForwarded: isForwarded, &context)
         case .configured(let apps, let changed):
             reconfigure(apps, changed: changed)
-        case .reloaded(let inventoryDigest):
+        case .reloaded(let apps, let inventoryDigest):
             state.me.inventoryDigest = inventoryDigest
+            reconfigure(apps, changed: nil)
         case .clockJumped(let amount):
             checkCredentials(after: ClockJump(clock: .machine, amount: amount))
         case .stepDown:

@@ -256,15 +256,14 @@ package final class NodeService: Sendable {
     }
 
     private func apply(_ update: Registrar.Update) async {
-        let affectsOnlyClients = update.changedApps?.isEmpty == true
         let apps = update.directory.configuration.apps.compactMap(\.spec)
-        let event: Event = affectsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
+        let event: Event =
+            if let changed = update.changedApps {
+                changed.isEmpty ? .woke : .configured(apps, changed: changed)
+            } else {
+                .reloaded(apps, inventoryDigest: update.file.configuration.inventoryDigest)
+            }
         await inbox.send(event, with: update.directory)
-
-        let isReload = update.changedApps == nil
-        if isReload {
-            await inbox.send(.reloaded(inventoryDigest: update.file.configuration.inventoryDigest))
-        }
     }
 
     /// Whether this node has the latest run-time apps, and the same configuration file as its peers.

@@ -102,7 +102,7 @@ import Testing
     @Test func `only the node that differs from the leader raises the alarm`() {
         let cluster = SimulatedCluster([.stable])
         let edited = cluster.follower
-        edited.handle(.reloaded(inventoryDigest: Fingerprint("edited")))
+        edited.handle(.reloaded([CredentialSpec.stable].apps, inventoryDigest: Fingerprint("edited")))
         cluster.run(for: 5)
 
         let alarms = cluster.running.flatMap { $0.snapshot.alarms(at: $0.now) }
@@ -117,6 +117,6 @@ extension SimulatedCluster {
         for node in running {
             node.failingFetches[.stable] = node === updated ? nil : .rejected(Rejection(errcode: 40125, .stop))
         }
-        updated?.handle(.reloaded(inventoryDigest: Fingerprint(newSecret)))
+        updated?.handle(.reloaded([CredentialSpec.stable].apps, inventoryDigest: Fingerprint(newSecret)))
     }
 }

@@ -35,8 +35,8 @@ package indirect enum Event: Sendable {
     /// If set, `changed` lists the apps that were added, edited or removed. The rest, which can number in the
     /// thousands, are skipped.
     case configured([AppSpec], changed: Set<AppID>? = nil)
-    /// The configuration file was reloaded. This follows `configured`.
-    case reloaded(inventoryDigest: Fingerprint)
+    /// Like `configured`, after the configuration file was reloaded.
+    case reloaded([AppSpec], inventoryDigest: Fingerprint)
     /// The machine's time of day has jumped, by a negative amount if it went back.
     case clockJumped(by: Duration)
     /// An operator has asked this node to step down.

@@ -19,7 +19,7 @@ package struct Member: Hashable, Codable, Sendable {
     /// that, because it also covers clients, secrets and other settings.
     package var appsDigest: UInt64 = 0
     var appCount = 0
-    /// A hash of the apps and clients in the node's file.
+    /// A hash of the node's *inventory*: the apps and clients in its file.
     ///
     /// It covers secrets, so never display it.
     package var inventoryDigest: Fingerprint?
