@@ -68,8 +68,10 @@ package struct Schedule: Equatable, Sendable {
     static let maxStampAge = stampPeriod * 3
     /// A leader that resigned takes the lease back after this long if no other node has taken it.
     static let stepDownCooldown = Duration.seconds(3)
-    /// How long a released lease is left to the successor that its holder has named.
-    static let headStart = Duration.seconds(1)
+    /// How long a released lease is left to the successor that its holder has named (1 s).
+    ///
+    /// The successor needs one tick to see the offer, and another to accept it.
+    var headStart: Duration { commandTimeout * 2 }
     /// A turn lasts long enough for every peer to see it, and for waiting reports to arrive.
     static let minTurn = Duration.milliseconds(700)
     /// A leader gives up on a token after this many consecutive failed calls, at the latest.
@@ -232,7 +234,7 @@ package struct Schedule: Equatable, Sendable {
 
     /// The minimum time between two probes that reports cause, because probes have a quota.
     static let probeSpacing = Duration.seconds(2)
-    /// How often a reported token's probe is retried without another report.
+    /// How many times a reported token's probe is retried without another report.
     static let maxRechecks = 4
     /// A token counts as unchecked after this many consecutive failed probes, unless a fetch can check it instead.
     static let failedProbesBeforeAlarm = 2

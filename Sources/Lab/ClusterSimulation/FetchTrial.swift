@@ -64,7 +64,7 @@ struct FetchTrial {
     private func expectRepairs() {
         world.redis.isOffline = world.chance(0.2)
         var remaining = tokens.filter { !world.redis.isOffline || $0.tokenType != .classic }
-        // Failed checks move the lease for only one token in ten minutes.
+        // Unless they lead to a repair, failed checks move the lease only once in ten minutes.
         let uncheckable = world.pick(tokens)
 
         while !remaining.isEmpty {

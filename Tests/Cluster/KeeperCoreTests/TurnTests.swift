@@ -77,6 +77,16 @@ import Testing
         #expect(cluster.time { cluster.serves(.stable) } < 10)
     }
 
+    @Test func `with a long lease, the other nodes wait longer for the successor`() {
+        let cluster = SimulatedCluster([.stable], schedules: Array(repeating: Schedule(ttl: .seconds(12)), count: 3))
+        let successor = cluster.follower
+        successor.frozenUntil = cluster.world.now + 1.6
+        cluster.leader.deliver(.stepDown)
+
+        cluster.run(for: 5)
+        #expect(successor.isLeader)
+    }
+
     @Test func `true reports that the leader cannot check move the lease every time`() {
         let cluster = SimulatedCluster([.classic, .stable], schedules: [Schedule(), Schedule()])
         cluster.leader.failingChecks = [.classic: .errorPage, .stable: .errorPage]

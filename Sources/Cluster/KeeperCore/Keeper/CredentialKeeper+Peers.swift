@@ -115,6 +115,7 @@ extension CredentialKeeper {
             polling.markLeaderUnableToFetch(until: context.now + Schedule.responseWait)
         case .unreachable(let failure, let retryAfter) where failure.mayBeLocal,
             .rejected(let failure, let retryAfter) where failure.mayBeLocal:
+            // The leader has already found our token dead, so fetch without checking it again.
             if failure.isTokenDead, request.held == current?.fingerprint {
                 liveness.recordExpectedDeath()
             }

@@ -134,8 +134,9 @@ extension CredentialKeeper {
         replication.updateBehindSince(current, at: context.now)
         observeMarks(of: reading)
         observeLastFailure(in: reading.record, isFirstReading: isFirstReading, context.situation)
-        // A successor may succeed without getting a new token.
-        if !context.situation.isLeader, before.replication.stored?.lastFailure != nil, !retry.isFailing {
+        // Once another leader has succeeded, our turns start over, even if WeChat gave it the same token.
+        let isFailureOver = before.replication.stored?.lastFailure != nil && !retry.isFailing
+        if isFailureOver, !context.situation.isLeader {
             retry.reset()
         }
 

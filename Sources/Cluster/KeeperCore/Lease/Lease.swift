@@ -114,7 +114,7 @@ struct Lease {
     private mutating func observeRelease(in reply: StoreReply, _ context: NodeContext) {
         let successor = reply.members.compactMap(\.member.handover).first { $0.epoch == heartbeat.epoch }?.successor
         let isForUs = successor == context.incarnation
-        let delay = isForUs || successor == nil ? .zero : Schedule.headStart
+        let delay = isForUs || successor == nil ? .zero : context.schedule.headStart
         acquirableAt = min(acquirableAt, context.now + delay)
 
         let isLeaving = cooldownEnd == .never
