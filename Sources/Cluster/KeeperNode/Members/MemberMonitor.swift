@@ -97,7 +97,7 @@ final class MemberMonitor: Sendable {
         let result = await enqueue { [self, target] in
             await commit { membership in
                 let time = clock.now + membership.storeOffset
-                // The roster records a loss a little later than the view shows it.
+                // `remove` rejects a running member, and the roster records a loss later than the view shows it.
                 if target.state == .lost, membership.roster.contains(target.member) {
                     membership.roster.recordLoss(of: name, lastSeenAt: time)
                 }

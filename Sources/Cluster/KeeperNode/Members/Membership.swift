@@ -81,7 +81,9 @@ struct Membership {
             if now - since < Self.gracePeriod {
                 absentSince[entry.incarnation] = since
             } else {
-                roster.recordLoss(of: status.name, lastSeenAt: since + storeOffset)
+                // An unknown member has left no heartbeat in the store.
+                let lastSeen = status.state == .lost ? now - status.silence : since
+                roster.recordLoss(of: status.name, lastSeenAt: lastSeen + storeOffset)
                 events.append(.nodeLost(status.name))
             }
         }
