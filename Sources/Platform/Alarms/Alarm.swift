@@ -21,7 +21,7 @@ package struct Alarm: Hashable, Sendable {
         }
     }
 
-    /// The alarm's name in the metrics, the webhook, `/status` and the log.
+    /// The alarm's name in the metrics, the webhook and `/status`.
     package var kind: String { message.code }
     package var subject: Subject
     /// Alarms about different apps are reported together if their kinds and messages are equal.

@@ -23,7 +23,7 @@ extension ClusterAlarm {
             rejection?.message ?? .diskSlow
         case .foreignData:
             Message(
-                code: "redis-foreign-data",
+                code: kind.rawValue,
                 severity: .warning,
                 summary: Localized(
                     en: "Redis contains data that was not written by this cluster",
@@ -39,7 +39,7 @@ extension ClusterAlarm {
             )
         case .noLeader:
             Message(
-                code: "no-leader",
+                code: kind.rawValue,
                 severity: .critical,
                 summary: Localized(
                     en: "there is no leader, so tokens are not being renewed",
@@ -52,7 +52,7 @@ extension ClusterAlarm {
             )
         case .duplicateNodeName(let address):
             Message(
-                code: "duplicate-node-name",
+                code: kind.rawValue,
                 severity: .warning,
                 summary: Localized(
                     en: "the node at \(address) has the same name as this one",
@@ -62,7 +62,7 @@ extension ClusterAlarm {
             )
         case .nodesDiffer(let node, let peers):
             Message(
-                code: "nodes-differ",
+                code: kind.rawValue,
                 severity: .warning,
                 summary: Localized(
                     en: "apps or clients are configured differently on node \(node) than on \(list: peers)",
@@ -76,7 +76,7 @@ extension ClusterAlarm {
                         """,
                     zh: """
                         请统一各节点的 apps 和 clients（包括引用的密钥），然后重新加载（`systemctl reload wxkeeper`）。\
-                        在此之前，只有 leader 上的应用才会刷新 token，旧密钥在仍保留它的节点上继续有效
+                        在此之前，只有 leader 上的应用才会刷新 token，未更新的节点仍会接受旧密钥
                         """
                 )
             )
@@ -84,7 +84,7 @@ extension ClusterAlarm {
             .noToken(app, cause: failure?.messageWithTurns)
         case .classicExpiring(_, let timeLeft):
             Message(
-                code: "classic-expiring",
+                code: kind.rawValue,
                 severity: .critical,
                 summary: Localized(
                     en: "the classic token expires in \(timeLeft) and cannot be renewed without Redis",

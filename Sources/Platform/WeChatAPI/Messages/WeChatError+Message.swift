@@ -89,7 +89,7 @@ extension WeChatError {
             )
         case .addressUntrusted:
             Message(
-                code: "address-rejected.wecom",
+                code: "address-rejected",
                 severity: .critical,
                 summary: Localized(
                     en: """
