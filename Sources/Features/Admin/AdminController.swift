@@ -164,6 +164,10 @@ package struct AdminController: Sendable {
         do {
             receipt = try await node.make(change)
         } catch {
+            let differingPeers = node.state.differingPeers
+            if case .revokeClient = action, case .notFound = error, !differingPeers.isEmpty {
+                throw APIError(.notFound, .clientMayExist(on: differingPeers))
+            }
             return Response(rejecting: change, because: error, in: request.language)
         }
 

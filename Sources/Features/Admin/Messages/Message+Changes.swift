@@ -42,6 +42,21 @@ extension Message {
         )
     }
 
+    static func clientMayExist(on nodes: [NodeName]) -> Message {
+        Message(
+            code: "no-such-client",
+            severity: .info,
+            summary: Localized(
+                en: "this node has no client with this id, but the configuration is different on \(list: nodes)",
+                zh: "本节点没有这个客户端，但 \(list: nodes) 的配置与本节点不一致"
+            ),
+            advice: Localized(
+                en: "its keys may still work there, so revoke it on those nodes",
+                zh: "它的密钥在这些节点上可能仍然有效，请到对应节点上吊销"
+            )
+        )
+    }
+
     package static func definedInFile(_ item: DirectoryItem) -> Message {
         let advice =
             switch item {

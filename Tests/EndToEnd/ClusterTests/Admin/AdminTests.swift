@@ -148,6 +148,19 @@ import WeChatSimulator
         }
     }
 
+    @Test func `revoking an unknown client names the nodes that may have it`() async throws {
+        try await withCluster {
+            $0.nodes = 2
+        } do: { cluster in
+            try cluster.nodes[1].reload(replacing: "id: caller", with: "id: leaked")
+            try await eventually(cluster.admin(0), shows: "nodes-differ")
+
+            let command = try await cluster.admin(0).run("client", "revoke", "leaked")
+
+            #expect(command.errors.contains("the configuration is different on b"))
+        }
+    }
+
     @Test func `a cluster with an admin and no apps is healthy`() async throws {
         try await withCluster {
             $0.nodes = 1
