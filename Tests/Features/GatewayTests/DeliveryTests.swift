@@ -171,8 +171,11 @@ import WeChatSimulator
     }
 
     @Test func `a slow reader applies backpressure, and disconnecting cancels the call`() async throws {
-        try await TestServer.withSimulatorAndToken { node, wechat in
-            let request = try node.curlRequest("/cgi-bin/media/get?media_id=150000000")
+        let largeFile: ScriptedWeChat.Script = { _ in
+            "HTTP/1.1 200 OK\r\nContent-Type: image/jpeg\r\n\r\n" + String(repeating: "x", count: 50_000_000)
+        }
+        try await TestServer.withScriptedWeChat(responding: largeFile) { node, wechat in
+            let request = try node.curlRequest("/cgi-bin/media/get")
             var stream: CurlStream? = try await CurlClient.shared.open(request, before: .now + .seconds(60))
             _ = try await stream?.read()
             // Without backpressure, the gateway would read the whole file during this pause.
@@ -180,8 +183,7 @@ import WeChatSimulator
             stream = nil
 
             try await eventually("the call ends") { node.server.gateway.callsInFlight == 0 }
-            try await eventually("WeChat sees the disconnect") { wechat.calls.last?.end != nil }
-            #expect(wechat.calls.last?.ending == .abandoned)
+            try await eventually("WeChat sees the disconnect") { wechat.abandonedResponses == 1 }
         }
     }
 

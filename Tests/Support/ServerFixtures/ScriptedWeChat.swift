@@ -13,6 +13,7 @@ final class ScriptedWeChat: ChannelInboundHandler, Sendable {
     private let script: Script
     private let receivedTargets = Mutex<[String]>([])
     private let received = Mutex("")
+    private let failedWrites = Mutex(0)
     /// If set, responses are held until this promise completes.
     private let gate = Mutex<EventLoopPromise<Void>?>(nil)
 
@@ -25,6 +26,9 @@ final class ScriptedWeChat: ChannelInboundHandler, Sendable {
 
     /// The heads and bodies of all requests so far.
     var receivedText: String { received.withLock { $0 } }
+
+    /// The number of responses whose caller disconnected before the socket had taken the last byte.
+    var abandonedResponses: Int { failedWrites.withLock { $0 } }
 
     /// Listens on a free port while `body` runs.
     func run(_ body: (_ url: String) async throws -> Void) async throws {
@@ -60,6 +64,7 @@ final class ScriptedWeChat: ChannelInboundHandler, Sendable {
         let response = ByteBuffer(string: script(target))
         let released = gate.withLock { $0?.futureResult } ?? channel.eventLoop.makeSucceededVoidFuture()
         let sent = released.flatMap { channel.writeAndFlush(response) }
+        sent.whenFailure { _ in self.failedWrites.withLock { $0 += 1 } }
         // The request body may still be unread, in which case a full close would reset the connection.
         sent.whenComplete { _ in channel.close(mode: .output, promise: nil) }
     }
