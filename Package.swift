@@ -468,7 +468,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(name: "CommandTests", dependencies: ["TestSupport", "WeChatSimulator"]),
         .testTarget(
             name: "ClusterTests",
-            dependencies: ["Basics", "CurlClient", "KeeperCore", "TestSupport", "WeChatSimulator"]
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "Storage", "TestSupport", "WeChatSimulator"]
         ),
         .testTarget(
             name: "SDKTests",

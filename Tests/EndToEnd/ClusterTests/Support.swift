@@ -1,4 +1,8 @@
+import Basics
 import CurlClient
+import FoundationEssentials
+import KeeperCore
+import Storage
 import TestSupport
 import Testing
 import WeChatSimulator
@@ -110,6 +114,18 @@ extension Cluster {
     func waitUntilAllNodesShow(_ text: String, at target: String = "/status") async throws {
         for node in nodes {
             try await eventually(node.http, shows: text, at: target)
+        }
+    }
+
+    /// Waits until every node has the whole roster on disk, which is how it finds its peers if it starts without Redis.
+    func waitForSavedRosters() async throws {
+        let keyring = Keyring(Secret(plan.clusterSecret)).derived(for: "roster lab")
+        for node in nodes {
+            try await eventually("node \(node.name) has saved the whole roster") {
+                let file = FileManager.default.contents(atPath: "\(sandbox.path)/state-\(node.name)/roster")
+                guard let file, let json = keyring.decrypt(file, context: "roster") else { return false }
+                return try JSON.decode(Roster.self, from: json).entries.count == nodes.count
+            }
         }
     }
 

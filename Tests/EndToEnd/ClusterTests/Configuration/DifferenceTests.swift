@@ -38,7 +38,7 @@ import WeChatSimulator
         try await withCluster {
             $0.clients = [Self.shop]
         } do: { cluster in
-            try await cluster.waitUntilAllNodesShow(#""name":"c""#)
+            try await cluster.waitForSavedRosters()
             await cluster.redis.stop()
             try await cluster.nodes[1].stop()
             try await cluster.nodes[1].start()

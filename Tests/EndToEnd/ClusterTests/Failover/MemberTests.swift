@@ -63,7 +63,7 @@ import WeChatSimulator
             $0.relays = [.redis]
             $0.apps = [LabApp(classic, .classic)]
         } do: { cluster in
-            try await cluster.waitForHeartbeats()
+            try await cluster.waitForSavedRosters()
             let token = try await cluster.token(of: classic)
             for node in cluster.nodes {
                 try node.relay(.redis).cut()

@@ -12,6 +12,7 @@ import WeChatSimulator
             $0.apps = [LabApp(stable, settings: "tickets: [jsapi]"), LabApp(office, .wecom), LabApp(classic, .classic)]
         } do: { cluster in
             let follower = try await cluster.follower()
+            try await cluster.waitForSavedRosters()
             try await cluster.redis.run("SAVE")
             await cluster.redis.stop()
             try await cluster.waitUntilLeaderless()
