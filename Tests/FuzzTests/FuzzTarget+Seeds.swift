@@ -82,7 +82,7 @@ extension FuzzTarget {
 
     private static let memberSeed = """
         {"address": "http://a", "appsDigest": 4, "callWindow": [0, 1000000000000000000], "hasProvisional": true,
-         "incarnation": 2, "name": "a",
+         "incarnation": 2, "mayLead": true, "name": "a",
          "acceptedApps": ["wx1"], "failingChecks": ["disk"], "faults": ["wechat", "address"], "hasToken": true,
          "isDraining": false, "isReady": true, "leader": "b", "passingChecks": ["redis"], "rejectedApps": ["wx2"],
          "appCount": 1, "unreachablePeers": ["c"], "problems": [], "tickedAt": {"nanoseconds": 6}}

@@ -232,6 +232,7 @@ package struct Node: Sendable {
         let now = context.now
         detector.fillIn(&state.me, at: now)
         state.me.leader = now < lease.leadsUntil ? lease.holder?.name : nil
+        state.me.mayLead = lease.admission.mayLead
 
         let view = tracker.view(of: state.me, isStoreUnavailable: storeHealth.isStoreUnavailable, at: now)
         context.view = view

@@ -176,6 +176,15 @@ import Testing
         #expect(cluster.takeovers == 0)
     }
 
+    @Test func `a degraded leader keeps the lease if its peer gets no replies from Redis`() {
+        let cluster = SimulatedCluster([.stable], schedules: [Schedule(), Schedule()])
+        cluster.follower.dropsRepliesUntil = .infinity
+        cluster.leader.weChatFailure = .timeout
+
+        cluster.run(for: 120)
+        #expect(cluster.takeovers == 0)
+    }
+
     @Test func `without Redis, the nodes do not pass a report around for ever`() {
         let cluster = SimulatedCluster([.stable])
         cluster.world.redis.isOffline = true

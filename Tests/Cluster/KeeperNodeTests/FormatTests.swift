@@ -32,7 +32,7 @@ import Testing
              "callWindow": \(Self.second), "failingChecks": ["disk"], "faults": ["wechat", "address"],
              "handover": {"epoch": 7, "successor": 3}, "hasProvisional": true, "hasToken": true,
              "incarnation": 2, "inventoryDigest": "dd", "isDraining": false, "isReady": true, "leader": "b",
-             "name": "a", "passingChecks": ["redis"], "problems": ["c"], "rejectedApps": ["wx2"],
+             "mayLead": true, "name": "a", "passingChecks": ["redis"], "problems": ["c"], "rejectedApps": ["wx2"],
              "reloadedAt": {"nanoseconds": 8}, "startedAt": {"nanoseconds": 7}, "tickedAt": {"nanoseconds": 6},
              "unreachablePeers": ["c"], "version": "0.1.0"}
             """

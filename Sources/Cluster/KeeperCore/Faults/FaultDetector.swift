@@ -34,7 +34,7 @@ struct FaultDetector {
 
     /// Whether a fault keeps this node from fetching tokens, and the peer could fetch more of them.
     func shouldHandOver(to peer: Member) -> Bool {
-        guard !peer.faults.contains(.wechat) else { return false }
+        guard peer.hasStore, !peer.faults.contains(.wechat) else { return false }
         return [NodeFault.wechat, .address].contains { has($0) && isKnownToLack($0, peer) }
     }
 

@@ -25,7 +25,7 @@ package struct ClusterView: Sendable {
     }
 
     /// The peers that could take the lease.
-    var candidates: [Member] { peers.filter(\.hasHeartbeat).map(\.member) }
+    var candidates: [Member] { peers.filter { $0.hasHeartbeat && $0.member.mayLead }.map(\.member) }
 
     /// The peers to ask for a credential.
     ///

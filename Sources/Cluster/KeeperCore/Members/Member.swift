@@ -37,6 +37,8 @@ package struct Member: Hashable, Codable, Sendable {
     var tickedAt = Instant.origin
     /// Whom it last handed the lease to.
     var handover: Handover?
+    /// False while it stays out of elections, because it has the wrong `cluster.secret` (see `Admission`).
+    var mayLead = true
 
     // The node's health.
     package var isDraining = false

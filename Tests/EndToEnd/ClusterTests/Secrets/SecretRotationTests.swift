@@ -96,6 +96,25 @@ import WeChatSimulator
             try await cluster.waitUntilAllNodesShow(#""needed":false"#)
         }
     }
+
+    /// It would never take the lease, so a leader whose fetches fail would hand over again and again.
+    @Test func `the lease is not offered to a node that has only the secondary secret`() async throws {
+        try await withCluster {
+            $0.nodes = 2
+        } do: { cluster in
+            let leader = cluster.nodes[0]
+            let excluded = cluster.nodes[1]
+            try await leader.restart(secret: cluster.plan.clusterSecret, secondary: new)
+            try await excluded.stop()
+            try excluded.configure(secret: new)
+            try await excluded.start()
+            try await eventually(excluded.http, shows: "redis-foreign-data")
+
+            try await eventually("the leader has no successor", every: .seconds(1)) {
+                try await leader.http.post("/operate/step-down").status == 409
+            }
+        }
+    }
 }
 
 /// Sends reads, gateway calls and pushes without retries, to every node that is not restarting.
