@@ -62,6 +62,9 @@ final class SimulatedCluster {
 
     /// The time of each rotating call.
     var rotations: [Double] { calls.filter(\.kind.rotates).map(\.time) }
+    var failedFetches: Int {
+        notices.count { if case .fetchFailed = $0 { true } else { false } }
+    }
     /// The combined alarms from all running nodes.
     var alarms: [ClusterAlarm.Kind] { running.flatMap { $0.snapshot.alarms(at: $0.now) }.map(\.kind) }
     var isHealthy: Bool { running.allSatisfy(\.isHealthy) }

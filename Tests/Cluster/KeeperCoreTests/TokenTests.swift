@@ -97,6 +97,18 @@ import Testing
         #expect(cluster.time { cluster.serves() } < 3)
     }
 
+    @Test func `a report is trusted if WeChat rejects the second check`() {
+        let cluster = SimulatedCluster(schedules: [Schedule(watch: .zero)])
+        cluster.run(for: 300)
+        cluster.world.weChat.revoke(.classic)
+        cluster.leader.failingChecks[.classic] = .errorPage
+        #expect(cluster.reportCurrentToken() == .unreachable)
+
+        cluster.leader.failingChecks = [:]
+        cluster.world.weChat.rejectsProbes = true
+        #expect(cluster.time { cluster.serves() } < 3)
+    }
+
     @Test func `force_refresh does not wait for another check`() {
         let cluster = SimulatedCluster([.stable])
         for _ in 1...3 {
@@ -117,12 +129,24 @@ import Testing
         #expect(cluster.probes <= 15)
     }
 
-    @Test func `a token that is rejected in a ticket's fetch is replaced`() {
+    @Test(arguments: [0, 3])
+    func `a token that is rejected in a ticket's fetch is replaced`(earlierFailures: Int) {
         let cluster = SimulatedCluster([.classic, .ticket], schedules: [Schedule(watch: .zero)])
+        cluster.leader.failingFetches[.ticket] = .notSent(.timeout)
+        cluster.runUntil { cluster.failedFetches == earlierFailures }
+        cluster.leader.failingFetches = [:]
         cluster.world.weChat.revoke(.classic)
-        cluster.runUntil { !cluster.calls.isEmpty }
+        cluster.runUntil { cluster.failedFetches > earlierFailures }
 
-        #expect(cluster.time { cluster.isHealthy } < 3)
+        #expect(cluster.time { cluster.serves(.classic) } < 3)
+    }
+
+    @Test func `a ticket whose valid token is always rejected causes only two checks`() {
+        let cluster = SimulatedCluster([.classic, .ticket], schedules: [Schedule(watch: .zero)])
+        cluster.leader.failingFetches[.ticket] = .rejected(Rejection(errcode: 40001, .backOff))
+        cluster.run(for: 1800)
+
+        #expect(cluster.probes == 2)
     }
 
     @Test func `a report sent to a frozen leader is retried on the new leader`() {

@@ -137,11 +137,11 @@ struct CredentialPool {
 
     /// Passes the outcome to its keeper, and reports the app's token if WeChat rejected it in a ticket's fetch.
     mutating func handleCallOutcome(_ outcome: CallOutcome, of id: CredentialID, _ context: inout NodeContext) {
+        // A ticket whose token is rejected every time must not use up the quota for checks.
+        let isRepetition = self[id]?.retry.keepsRejectingToken == true
         update(id, &context) { keeper, context in keeper.handleCallOutcome(outcome, &context) }
 
-        guard let parent = id.parent, case .rejected(let rejection) = outcome else { return }
-        // A ticket that keeps failing must not use up the quota for checks.
-        guard let ticket = self[id], ticket.retry.failureCount <= Schedule.quickRetries else { return }
+        guard let parent = id.parent, case .rejected(let rejection) = outcome, !isRepetition else { return }
         if rejection.failure.weChatError?.kind == .tokenRejected {
             update(parent, &context) { keeper, _ in keeper.watch.recordOwnReport() }
         }

@@ -73,7 +73,9 @@ extension CredentialKeeper {
             if shouldAdopt(theirs, inResponseTo: forward.request) {
                 adopt(theirs, context)
             }
-            if grant.isStillValid, watch.hasUncheckedReport, theirs.token == current?.token {
+            // The response to a suspicion may come from a check that is older than the report.
+            let isFreshCheck = grant.isStillValid && forward.request.reason.isReport
+            if isFreshCheck, watch.hasUncheckedReport, theirs.token == current?.token {
                 watch.cacheProbeResult(failure: nil, startedAt: forward.sentAt, at: context.now)
             }
         }

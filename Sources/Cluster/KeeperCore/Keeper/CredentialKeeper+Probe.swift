@@ -30,7 +30,8 @@ extension CredentialKeeper {
 
     mutating func probe(_ context: inout NodeContext) {
         guard let current else { return }
-        activity = .probing(current.fingerprint, startedAt: context.now, isReported: isReported)
+        let settlesReport = isReported || watch.hasUncheckedReport
+        activity = .probing(current.fingerprint, startedAt: context.now, isReported: settlesReport)
         context.actions.append(.probe(Action.Probe(of: id, current, deadline: context.callDeadline)))
     }
 

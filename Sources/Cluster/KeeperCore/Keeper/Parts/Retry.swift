@@ -58,6 +58,11 @@ struct Retry {
     /// Whether WeChat rejects this node's settings for the app, usually its AppSecret.
     var isStopped: Bool { backoff?.reaction == .stop }
 
+    /// Whether several calls for a ticket have failed, the last one because WeChat rejected the app's token.
+    var keepsRejectingToken: Bool {
+        failureCount >= Schedule.quickRetries && lastFailure?.weChatError?.kind == .tokenRejected
+    }
+
     /// Whether the settings that WeChat rejected have been reloaded, and have not been tried since.
     var isResumed: Bool { isFailing && failureCount > 0 && backoff == nil }
 
