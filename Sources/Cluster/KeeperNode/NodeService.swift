@@ -257,13 +257,13 @@ package final class NodeService: Sendable {
 
     private func apply(_ update: Registrar.Update) async {
         let apps = update.directory.configuration.apps.compactMap(\.spec)
-        let event: Event =
-            if let changed = update.changedApps {
-                changed.isEmpty ? .woke : .configured(apps, changed: changed)
-            } else {
-                .reloaded(apps, inventoryDigest: update.file.configuration.inventoryDigest)
-            }
-        await inbox.send(event, with: update.directory)
+        guard let changed = update.changedApps else {
+            let digest = update.file.configuration.inventoryDigest
+            await inbox.send(.reloaded(apps, inventoryDigest: digest), with: update.directory)
+            return
+        }
+        let affectsOnlyClients = changed.isEmpty
+        await inbox.send(affectsOnlyClients ? .woke : .configured(apps, changed: changed), with: update.directory)
     }
 
     /// Whether this node has the latest run-time apps, and the same configuration file as its peers.

@@ -30,6 +30,6 @@ import Testing
         keeper.liveness.adoptLeaderStatus(isDead: false)
 
         let report = RefreshRequest(credentialID: .classic, reason: .report(credential.fingerprint))
-        #expect(keeper.response(to: report, since: context.now, context) == nil)
+        #expect(keeper.response(to: report, since: context.now, isForwarded: true, context) == nil)
     }
 }

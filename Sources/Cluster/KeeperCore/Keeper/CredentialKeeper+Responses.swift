@@ -18,7 +18,12 @@ extension CredentialKeeper {
     }
 
     /// The response for the waiting callers, or nil if they must keep waiting for our next step or for the leader.
-    func response(to request: RefreshRequest, since: Instant, _ context: NodeContext) -> RefreshResponse? {
+    func response(
+        to request: RefreshRequest,
+        since: Instant,
+        isForwarded: Bool,
+        _ context: NodeContext
+    ) -> RefreshResponse? {
         guard !activity.isStoringResult else { return nil }
 
         let callsWeChat = duty(context).callsWeChat
@@ -31,8 +36,8 @@ extension CredentialKeeper {
         switch request.reason {
         case .report(let reported), .suspicion(let reported):
             let response = responseToReport(request.reason, of: reported, since: since, context)
-            if response?.isUnableToFetch == true, expectsHelp(with: request, since: since, context) { return nil }
-            return response
+            guard response?.isUnableToFetch == true else { return response }
+            return expectsHelp(since: since, isForwarded: isForwarded, context) ? nil : response
         case .forced:
             return responseToForcedRefresh(since: since, context)
         case .renewal:

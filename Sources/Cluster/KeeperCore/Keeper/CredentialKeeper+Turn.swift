@@ -10,10 +10,10 @@ extension CredentialKeeper {
 
     /// Why another node should try, or nil if this one has not given up.
     func turnFailure(_ context: NodeContext) -> Turns.Failure? {
-        guard retry.turn == .failed, let since = retry.failingSince, isNeeded(context) else {
-            return watch.hasUncheckedReport ? .check : nil
+        if retry.turn == .failed, let since = retry.failingSince, isNeeded(context) {
+            return .fetch(since: since, expiry: current?.expiresAt ?? .never)
         }
-        return .fetch(since: since, expiry: current?.expiresAt ?? .never)
+        return watch.hasUncheckedReport ? .check : nil
     }
 
     /// Whether the leader should do something for this token before it hands over.
@@ -35,11 +35,10 @@ extension CredentialKeeper {
     }
 
     /// Whether a caller that has waited from `since` should wait for another node's attempt instead of getting our error.
-    func expectsHelp(with request: RefreshRequest, since: Instant, _ context: NodeContext) -> Bool {
+    func expectsHelp(since: Instant, isForwarded: Bool, _ context: NodeContext) -> Bool {
         if duty(context) == .standIn {
-            // A peer needs the error at once, so that it can try for itself. Only peers say what they hold.
-            let isFromPeer = request.held != nil
-            return !isFromPeer && needsPeers(context) && context.now < since + Schedule.responseWait
+            // A peer needs the error at once, so that it can try for itself.
+            return !isForwarded && needsPeers(context) && context.now < since + Schedule.responseWait
         }
         guard let failure = turnFailure(context) else { return false }
         return context.successor(after: [failure]) != nil

@@ -39,7 +39,7 @@ struct Turns {
     func successor(after failures: some Collection<Failure>, among peers: [Member], at now: Instant) -> Member? {
         let due = peers.filter { peer in failures.contains { isTurnDue(for: peer, after: $0, at: now) } }
         // A peer that has only just led has probably failed too, so it goes last even if it has no fault.
-        let rested = due.filter { peer in lastTurns[peer.name].map { now >= $0.end + Self.minPause } ?? true }
+        let rested = due.filter { !hasJustLed($0, at: now) }
         return preferred(among: rested) ?? due.min { lastTurnEnd(of: $0) < lastTurnEnd(of: $1) }
     }
 
@@ -93,6 +93,11 @@ struct Turns {
     private func startOfCheckPeriod(at now: Instant) -> Instant {
         guard let checkPeriodStart, now < checkPeriodStart + Self.checkPeriod else { return now }
         return checkPeriodStart
+    }
+
+    private func hasJustLed(_ peer: Member, at now: Instant) -> Bool {
+        guard let turn = lastTurns[peer.name] else { return false }
+        return now < turn.end + Self.minPause
     }
 
     private func lastTurnEnd(of peer: Member) -> Instant { lastTurns[peer.name]?.end ?? .origin }

@@ -75,13 +75,15 @@ struct Waiters {
         // Iterate backwards, so that removing a group does not invalidate the remaining indices.
         for index in groups.indices.reversed() {
             let request = groups[index].request
-            if let response = keeper.response(to: request, since: groups[index].since, context) {
+            let isForwarded = groups[index].isForwarded
+            let since = groups[index].since
+            if let response = keeper.response(to: request, since: since, isForwarded: isForwarded, context) {
                 close(index, with: response, checkedAt: keeper.watch.cachedResult?.startedAt, &context)
                 continue
             }
 
             let respondsLocally = keeper.handlesLocally(request, context)
-            if groups[index].isForwarded, !respondsLocally {
+            if isForwarded, !respondsLocally {
                 close(index, with: .noLeader, &context)
                 continue
             }

@@ -103,8 +103,8 @@ package struct Snapshot: Sendable {
         if let alarm = storeOrLeaseAlarm(at: now) { return .alarm(alarm) }
 
         // A leader with other apps may never fetch this one.
-        guard node.holder?.appsDigest != node.me.appsDigest else { return nil }
-        return differenceFromLeader.map(Unavailability.alarm)
+        let hasLeadersApps = node.holder?.appsDigest == node.me.appsDigest
+        return hasLeadersApps ? nil : differenceFromLeader.map(Unavailability.alarm)
     }
 
     // MARK: Health

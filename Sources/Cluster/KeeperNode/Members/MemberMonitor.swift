@@ -97,7 +97,7 @@ final class MemberMonitor: Sendable {
         let result = await enqueue { [self, target] in
             await commit { membership in
                 let time = clock.now + membership.storeOffset
-                // `remove` rejects a running member, and the roster records a loss later than the view shows it.
+                // The roster may still list a lost member as running, in which case it would refuse to remove it.
                 if target.state == .lost, membership.roster.contains(target.member) {
                     membership.roster.recordLoss(of: name, lastSeenAt: time)
                 }

@@ -29,7 +29,7 @@ struct Membership {
     }
 
     private mutating func register(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
-        // Without heartbeats, the other nodes would only declare this one lost again.
+        // A node that is cut off would only be declared lost again.
         if hasRegistered, !node.isStoreReachable, !node.isDraining { return [] }
         if mayNameBeInUse(node, at: now) { return [] }
 

@@ -86,7 +86,7 @@ package struct App: Equatable, Sendable {
 extension App {
     /// Returns the app's settings, using the same keys as the configuration file.
     ///
-    /// The admin API shows this without secrets, and nodes compare a keyed hash of the version that includes them. Omit
+    /// The admin API shows this without secrets, and nodes compare a hash of the version that includes them. Omit
     /// a new setting when it has its default value. Otherwise nodes will report a difference during a rolling upgrade.
     package func settings(withSecrets: Bool) -> JSONValue {
         var settings: [String: JSONValue] = [:]

@@ -109,7 +109,7 @@ package struct Client: Sendable, Equatable {
 extension Client {
     /// The client's settings in configuration file format, excluding `key` and `keys`.
     ///
-    /// The admin API shows this, and nodes compare a keyed hash of it. Omit a new setting when it has its default
+    /// The admin API shows this, and nodes compare a hash of it. Omit a new setting when it has its default
     /// value. Otherwise nodes will report a difference during a rolling upgrade.
     package var settings: JSONValue {
         let appids = apps?.map(\.rawValue).sorted().map(JSONValue.text)
