@@ -192,7 +192,9 @@ final class FakeNode: NodeAPI {
     }
 
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
-        guard let outcome = with({ $0.forwardedOutcome }) else { throw .forwardFailed(to: leader, error: "timed out") }
+        guard let outcome = with({ $0.forwardedOutcome }) else {
+            throw .forwardFailed(to: leader, because: PeerFailure("timed out"))
+        }
         return outcome
     }
 

@@ -22,7 +22,7 @@ package struct MemberStatus: Equatable, Sendable {
     /// Whether it responded to this node's last status request.
     package var isResponding = false
     /// Why this node's requests to it keep failing, although it sends heartbeats.
-    package var requestError: Excerpt?
+    package var requestError: PeerFailure?
     /// Whether an `unknown` node was running when the store last knew.
     var mayBeRunning = false
     /// Whether a lost node is known to have crashed.

@@ -17,7 +17,7 @@ struct MemberTracker {
         var askedAt = Instant.origin
         var lastResponse: Report?
         /// Why the last request failed, or nil if it succeeded.
-        var error: Excerpt?
+        var error: PeerFailure?
         /// The number of consecutive requests that failed while the member was sending heartbeats.
         var unexplainedFailures = 0
     }
@@ -153,6 +153,17 @@ struct MemberTracker {
 /// The result of asking a member for its status.
 package enum StatusResponse: Sendable {
     case status(Member)
-    /// No authenticated response arrived, for this reason.
-    case failed(Excerpt)
+    case failed(PeerFailure)
+}
+
+/// Why a request to another node got no authenticated response.
+package struct PeerFailure: Error, Hashable, Sendable {
+    package let reason: Excerpt
+    /// Whether the TLS handshake failed, which needs different advice than a network error.
+    package let isHandshakeFailure: Bool
+
+    package init(_ reason: String, isHandshakeFailure: Bool = false) {
+        self.reason = Excerpt(reason)
+        self.isHandshakeFailure = isHandshakeFailure
+    }
 }

@@ -78,7 +78,7 @@ struct MemberAlarms {
         }
         for peer in node.view.peers {
             guard let error = peer.requestError else { continue }
-            let message = Message.peerUnreachable(peer.member, from: me.name, error: error.text)
+            let message = Message.peerUnreachable(peer.member, from: me.name, because: error)
             alarms.append(Alarm(message, name: peer.name.rawValue))
         }
         return alarms

@@ -72,8 +72,9 @@ extension Message {
         )
     }
 
-    static func peerUnreachable(_ peer: Member, from node: NodeName, error: String) -> Message {
-        let remedy = adviceForReaching(peer, after: error)
+    static func peerUnreachable(_ peer: Member, from node: NodeName, because failure: PeerFailure) -> Message {
+        let error = failure.reason.text
+        let remedy = adviceForReaching(peer, after: failure)
         return Message(
             code: "peer-unreachable",
             severity: .critical,
@@ -88,8 +89,8 @@ extension Message {
         )
     }
 
-    static func adviceForReaching(_ peer: Member, after error: String) -> Localized {
-        if error.utf8.starts(with: PeerClient.tlsFailurePrefix.utf8) {
+    static func adviceForReaching(_ peer: Member, after failure: PeerFailure) -> Localized {
+        if failure.isHandshakeFailure {
             return Localized(
                 en: "set node.peers-ca if you use a private CA, and check node.tls and node.advertise on \(peer.name)",
                 zh: "使用自建 CA 时请设置 node.peers-ca，并检查 \(peer.name) 的 node.tls 和 node.advertise"

@@ -17,15 +17,15 @@ extension Message {
         )
     }
 
-    package static func forwardFailed(to peer: Member, error: String) -> Message {
+    package static func forwardFailed(to peer: Member, because failure: PeerFailure) -> Message {
         Message(
             code: "forward-failed",
             severity: .warning,
             summary: Localized(
-                en: "request to node \(peer.name) at \(peer.address) failed: \(error)",
-                zh: "请求节点 \(peer.name)（\(peer.address)）失败：\(error)"
+                en: "request to node \(peer.name) at \(peer.address) failed: \(failure.reason.text)",
+                zh: "请求节点 \(peer.name)（\(peer.address)）失败：\(failure.reason.text)"
             ),
-            advice: adviceForReaching(peer, after: error)
+            advice: adviceForReaching(peer, after: failure)
         )
     }
 

@@ -10,13 +10,6 @@ import Storage
 ///
 /// `PeerRequest` describes how the messages are protected.
 struct PeerClient: Sendable {
-    private struct Failure: Error {
-        let reason: String
-    }
-
-    /// Starts the reason for a failed handshake, which needs different advice than a network error.
-    static let tlsFailurePrefix = "TLS failed: "
-
     /// Allows one retry, because a node that rejects our timestamp replies with the time to use.
     private static let maxAttempts = 2
     /// Each node gets a third of the forwards, so that two unresponsive nodes leave room for a new leader.
@@ -49,7 +42,7 @@ struct PeerClient: Sendable {
     func send(_ forward: Forward) async throws(Message) -> RefreshResponse {
         let reply = try await ask(.refresh(forward.request), of: forward.node, timeout: forward.timeout)
         guard case .response(let response) = reply else {
-            throw .forwardFailed(to: forward.node, error: "unexpected response")
+            throw .forwardFailed(to: forward.node, because: PeerFailure("unexpected response"))
         }
         return response
     }
@@ -61,7 +54,7 @@ struct PeerClient: Sendable {
         let timeout = NodeService.stepDownTimeout + Schedule.responseWait
         let reply = try await ask(.stepDown(client: client), of: leader, timeout: timeout)
         guard case .stepDown(let outcome) = reply else {
-            throw .forwardFailed(to: leader, error: "unexpected response")
+            throw .forwardFailed(to: leader, because: PeerFailure("unexpected response"))
         }
         return outcome
     }
@@ -72,10 +65,10 @@ struct PeerClient: Sendable {
     func status(of node: Member) async -> StatusResponse {
         do {
             let reply = try await exchange(.status, with: node, timeout: Schedule.statusTimeout)
-            guard case .status(let status) = reply else { return .failed(Excerpt("unexpected response")) }
+            guard case .status(let status) = reply else { return .failed(PeerFailure("unexpected response")) }
             return .status(status)
         } catch {
-            return .failed(Excerpt(error.reason))
+            return .failed(error)
         }
     }
 
@@ -109,7 +102,7 @@ struct PeerClient: Sendable {
         do {
             return try await exchange(operation, with: node, timeout: timeout)
         } catch {
-            throw .forwardFailed(to: node, error: error.reason)
+            throw .forwardFailed(to: node, because: error)
         }
     }
 
@@ -117,7 +110,7 @@ struct PeerClient: Sendable {
         _ operation: PeerRequest.Operation,
         with node: Member,
         timeout: Duration
-    ) async throws(Failure) -> PeerRequest.Reply {
+    ) async throws(PeerFailure) -> PeerRequest.Reply {
         var theirTime = clock.now
 
         for _ in 1...Self.maxAttempts {
@@ -134,19 +127,22 @@ struct PeerClient: Sendable {
                 let error =
                     response.status == 200
                     ? "the response is not encrypted with this node's cluster.secret" : "HTTP \(response.status)"
-                throw Failure(reason: error)
+                throw PeerFailure(error)
             }
             switch reply {
             case .response, .status, .outcomes, .stepDown, .caughtUp, .hasValidKey: return reply
             case .wrongTime(let correctTime): theirTime = correctTime
-            case .wrongRecipient: throw Failure(reason: "another process is now using its address")
+            case .wrongRecipient: throw PeerFailure("another process is now using its address")
             }
         }
-        throw Failure(reason: "the node keeps rejecting the request's timestamp")
+        throw PeerFailure("the node keeps rejecting the request's timestamp")
     }
 
-    private func post(_ request: PeerRequest, to node: Member, timeout: Duration) async throws(Failure) -> CurlResponse
-    {
+    private func post(
+        _ request: PeerRequest,
+        to node: Member,
+        timeout: Duration
+    ) async throws(PeerFailure) -> CurlResponse {
         do {
             var post = CurlRequest(
                 try HTTPURL(node.address + PeerResponder.path),
@@ -158,9 +154,9 @@ struct PeerClient: Sendable {
             post.responseLimit = request.operation.maxReplyBytes
             return try await transport(for: request.operation).send(post, to: node, timeout: timeout)
         } catch let error as CurlError where error.cause == .tls {
-            throw Failure(reason: Self.tlsFailurePrefix + error.description)
+            throw PeerFailure(error.description, isHandshakeFailure: true)
         } catch {
-            throw Failure(reason: "\(error)")
+            throw PeerFailure("\(error)")
         }
     }
 

@@ -340,7 +340,7 @@ final class SimulatedNode {
 
     private func requestStatus(of member: Member) {
         let request = PendingRequest<StatusResponse>(from: self, within: Schedule.statusTimeout.inSeconds) { response in
-            .statusRequestEnded(member.name, response ?? .failed(Excerpt("timed out")))
+            .statusRequestEnded(member.name, response ?? .failed(PeerFailure("timed out")))
         }
         guard let peer = world.nodes.first(where: { $0.name == member.name }), canConnect(to: peer) else { return }
         guard !world.chance(world.lossRate) else { return }
