@@ -1,8 +1,9 @@
 #!/usr/bin/env -S python3 -u
-"""A WeChat with TLS behind a bad link: lossy_wechat.py PORT CERTIFICATE KEY slow|cut
+"""A WeChat with TLS behind a bad link: lossy_wechat.py PORT CERTIFICATE KEY slow|lost-syn|cut
 
-slow    Every handshake takes 1.1 seconds, as it does when a packet is lost.
-cut     Drops the first request's packets for five seconds, and prints whether it arrives after all.
+slow        Every handshake takes 1.1 seconds.
+lost-syn    Serves only connections whose first SYN it has dropped.
+cut         Drops the first request's packets for five seconds, and prints whether it arrives after all.
 """
 
 import contextlib
@@ -14,6 +15,7 @@ import threading
 import time
 
 IP_MINTTL = 21
+SYN_SENT = 2
 # A client's last handshake message is shorter than this.
 MIN_REQUEST_BYTES = 150
 
@@ -26,8 +28,8 @@ tls.minimum_version = ssl.TLSVersion.TLSv1_3
 tls.num_tickets = 0
 
 
-def respond_slowly(connection):
-    time.sleep(1.1)
+def respond(connection, delay):
+    time.sleep(delay)
     with contextlib.suppress(OSError), tls.wrap_socket(connection, server_side=True) as connection:
         connection.recv(4096)
         body = b'{"access_token":"slow-token","expires_in":7200}'
@@ -35,14 +37,34 @@ def respond_slowly(connection):
         connection.recv(4096)
 
 
-def unacknowledged_bytes(client_port):
-    """Returns the length of the client's send queue; see proc_net(5)."""
+def clients():
+    """Yields the port, the state and the length of the send queue of each client's socket; see proc_net(5)."""
     with open("/proc/net/tcp") as sockets:
         for line in sockets:
-            _, local, remote, _, queues, *_ = line.split()
-            if local.endswith(f":{client_port:04X}") and remote.endswith(f":{int(port):04X}"):
-                return int(queues.split(":")[0], 16)
-    return 0
+            _, local, remote, state, queues, *_ = line.split()
+            if remote.endswith(f":{int(port):04X}"):
+                yield int(local.split(":")[1], 16), int(state, 16), int(queues.split(":")[0], 16)
+
+
+def unacknowledged_bytes(client_port):
+    return sum(queued for client, _, queued in clients() if client == client_port)
+
+
+def serve_after_lost_syn():
+    retransmitting = set()
+    while True:
+        server.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 255)
+        while not (waiting := {client for client, state, _ in clients() if state == SYN_SENT}):
+            time.sleep(0.05)
+        retransmitting |= waiting
+
+        server.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 0)
+        while select.select([server], [], [], 1.2)[0]:
+            connection, (_, client) = server.accept()
+            if client in retransmitting:
+                threading.Thread(target=respond, args=[connection, 0]).start()
+            else:
+                connection.close()
 
 
 def cut(connection):
@@ -72,6 +94,8 @@ server = socket.create_server(("127.0.0.1", int(port)))
 print("listening")
 if mode == "cut":
     cut(server.accept()[0])
+elif mode == "lost-syn":
+    serve_after_lost_syn()
 else:
     while True:
-        threading.Thread(target=respond_slowly, args=[server.accept()[0]]).start()
+        threading.Thread(target=respond, args=[server.accept()[0], 1.1]).start()

@@ -209,6 +209,18 @@ import Testing
         #expect(cluster.alarms == [])
     }
 
+    @Test func `a WeCom token that every fetch extends is served without a gap`() {
+        let cluster = SimulatedCluster([.wecom])
+        cluster.world.weChat.extendsWeComTokens = true
+        cluster.run(for: 7000)
+
+        var failedReads = 0
+        cluster.run(for: 400, every: 0.1) { failedReads += cluster.serves(.wecom) ? 0 : 1 }
+        #expect(failedReads == 0)
+        #expect(cluster.follower.expiresIn(.wecom) > 6000)
+        #expect(cluster.alarms == [])
+    }
+
     @Test(arguments: [CredentialSpec.classic, .stable])
     func `an unreported dead token is replaced and raises one alarm`(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec])
@@ -354,7 +366,7 @@ import Testing
         #expect(cluster.calls.count == 2)
     }
 
-    @Test func `a wrong secret is retried only after a reload`() {
+    @Test func `a secret that has never worked is retried only after a reload`() {
         let cluster = SimulatedCluster([.stable], schedules: [Schedule()], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.run(for: 600)

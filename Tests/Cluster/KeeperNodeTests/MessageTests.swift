@@ -30,6 +30,15 @@ import WeChatAPI
         #expect(message.advice == quotaExhausted.message.advice)
     }
 
+    @Test func `a failed check is not described as a failed renewal`() {
+        var failure = quotaExhausted
+        failure.isCheck = true
+        let message = ClusterAlarm.failing(CredentialID(shop), failure).message
+
+        #expect(message.text().hasPrefix("cannot check the token"))
+        #expect(message.advice()?.hasPrefix("checks have their own quota") == true)
+    }
+
     @Test func `a message without a cause has its own advice`() {
         let message = ClusterAlarm.noToken(CredentialID(shop, ticket: .jsapi), nil).message
 

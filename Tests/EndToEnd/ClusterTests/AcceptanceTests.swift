@@ -69,6 +69,11 @@ import WeChatSimulator
                 #expect(responses.allSatisfy { cluster.wechat.isAlive($0["access_token"] ?? "") })
                 #expect(cluster.fetches(of: app).dropFirst(earlierFetches).map(\.node) == [leader.name])
             }
+
+            // Each app's first token and its replacement are logged once, however many callers waited.
+            let loggedTokens = { cluster.nodes.map(\.log).joined().ranges(of: "token.fingerprint").count }
+            try await eventually("the fetches are logged") { loggedTokens() >= 4 }
+            #expect(loggedTokens() == 4)
         }
     }
 

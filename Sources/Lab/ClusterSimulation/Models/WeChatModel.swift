@@ -27,6 +27,8 @@ struct WeChatModel {
     var dropsResponses = false
     /// Whether WeCom claims the full lifetime for an old token, as some users report.
     var overstatesWeComLifetime = false
+    /// Whether each fetch restarts a WeCom token's lifetime, as others report.
+    var extendsWeComTokens = false
 
     /// The rotating calls that a node has sent and WeChat has not executed yet.
     var callsInFlight: [CredentialID: NodeName] = [:]
@@ -86,6 +88,10 @@ struct WeChatModel {
         let renewalWindow = kind == .stable ? overlap : 0
         guard let newest = series[id]?.newest, issued[newest].validUntil - now > renewalWindow else {
             return issue(id, at: now)
+        }
+        if kind == .wecom, extendsWeComTokens {
+            issued[newest] = Issued(expiry: now + lifetime, validUntil: now + lifetime)
+            return .issued(token: Token(String(newest)), lifetime: .seconds(lifetime))
         }
         let claimsFullLifetime = id.isTicket || (kind == .wecom && overstatesWeComLifetime)
         let claimedLifetime = claimsFullLifetime ? lifetime : issued[newest].expiry - now

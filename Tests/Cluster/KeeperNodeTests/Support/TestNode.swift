@@ -41,18 +41,18 @@ struct TestNode {
         return try await service.history(of: nil, limit: 50)
     }
 
-    /// Revokes the token and reports it until it is replaced, because a report can time out on a busy machine.
+    /// Revokes the token and reports it, again only if the report times out on a busy machine.
     func replaceToken(at weChat: SimulatorServer) async throws -> Replacement {
         let old = try await waitForCredential()
         weChat.revoke(shop.rawValue)
 
         var new = old
         try await eventually("another token") {
-            if case .token(let grant) = await report(old.fingerprint) {
-                new = grant.credential
-            }
-            return new.token != old.token
+            guard case .token(let grant) = await report(old.fingerprint) else { return false }
+            new = grant.credential
+            return true
         }
+        try #require(new.token != old.token)
         return Replacement(old: old, new: new)
     }
 

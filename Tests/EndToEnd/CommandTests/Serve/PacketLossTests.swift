@@ -4,8 +4,9 @@ import Testing
 /// Tests token fetches over a bad link, with the kernel's real retransmissions.
 @Suite(.throttled) struct PacketLossTests {
     /// The modes of `lossy_wechat.py`.
-    private enum Link: String {
+    enum Link: String {
         case slow
+        case lostSYN = "lost-syn"
         case cut
     }
 
@@ -31,8 +32,9 @@ import Testing
         }
     }
 
-    @Test func `a fetch succeeds if the handshake takes more than a second`() async throws {
-        try await withNode(behind: .slow) { machine, _, _ in
+    @Test(arguments: [Link.slow, .lostSYN])
+    func `a fetch succeeds if connecting takes more than a second`(link: Link) async throws {
+        try await withNode(behind: link) { machine, _, _ in
             try await machine.waitUntil("wxkeeper token", prints: "slow-token")
         }
     }
