@@ -69,8 +69,8 @@ struct HeldTokenTests {
 
     private func grantedToken(for reason: RefreshRequest.Reason, holding held: String) -> String? {
         let request = RefreshRequest(credentialID: .stable, reason: reason, held: Fingerprint(held))
-        guard case .token(let grant) = keeper.response(to: request, since: requestedAt, isForwarded: true, context)
-        else { return nil }
+        let response = keeper.response(to: request, since: requestedAt, isForwarded: true, context)
+        guard case .token(let grant) = response else { return nil }
         return grant.credential.token.secret
     }
 }

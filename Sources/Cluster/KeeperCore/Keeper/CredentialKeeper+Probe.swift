@@ -31,12 +31,12 @@ extension CredentialKeeper {
     mutating func probe(_ context: inout NodeContext) {
         guard let current else { return }
         let settlesReport = isReported || watch.hasUncheckedReport
-        activity = .probing(current.fingerprint, startedAt: context.now, isReported: settlesReport)
+        activity = .probing(current.fingerprint, startedAt: context.now, settlesReport: settlesReport)
         context.actions.append(.probe(Action.Probe(of: id, current, deadline: context.callDeadline)))
     }
 
     mutating func handleProbeOutcome(_ outcome: ProbeOutcome, _ context: inout NodeContext) {
-        guard case .probing(let fingerprint, let startedAt, let isReported) = activity else { return }
+        guard case .probing(let fingerprint, let startedAt, let settlesReport) = activity else { return }
         activity = .idle
         // The token may have been replaced during the probe.
         guard let current, current.fingerprint == fingerprint else { return }
@@ -45,7 +45,7 @@ extension CredentialKeeper {
         watch.probeEnded(outcome, usesFastChecks: usesFastChecks, policy, context)
         if case .dead = outcome {
             watch.clearCachedResult()
-        } else if isReported {
+        } else if settlesReport {
             watch.cacheProbeResult(failure: outcome.failure, startedAt: startedAt, at: context.now)
         }
 
@@ -57,14 +57,14 @@ extension CredentialKeeper {
         case .rejected:
             // Trust the caller's report, unless rotating would invalidate the previous token while it is still in use.
             let isSafeToReplace = !policy.fetchRotates || context.now - current.fetchedAt >= context.schedule.overlap
-            if isReported, isSafeToReplace, duty(context).callsWeChat {
+            if settlesReport, isSafeToReplace, duty(context).callsWeChat {
                 liveness.recordExpectedDeath()
             }
         case .inconclusive(let failure):
             // Trust the caller's report here too, because a fetch may succeed even though probes cannot.
-            if isReported, policy.canFetchFromAnyAddress, failure.contact == .addressRejected {
+            if settlesReport, policy.canFetchFromAnyAddress, failure.contact == .addressRejected {
                 liveness.recordExpectedDeath()
-            } else if isReported, failure.mayBeLocal {
+            } else if settlesReport, failure.mayBeLocal {
                 watch.recordUncheckedReport()
             }
         }

@@ -37,7 +37,7 @@ extension Configuration {
         schedule = Schedule(lease: root.key("cluster").key("lease"), wechat: root.key("wechat"))
 
         reader.storedApps = storedApps?(cluster, node.state) ?? StoredApps()
-        // A node needs no app to start if it names its state directory, where run-time apps are kept, or has some.
+        // A node may start without apps if it has run-time apps, or names a state directory to keep them in.
         let hasState = NodeSettings.stateKey(in: root.key("node")).hasValue || !reader.storedApps.isEmpty
         apps = App.all(in: root.key("apps"), mirrorSupport: MirrorSupport(cluster), hasState: hasState)
         let knownApps = reader.storedApps.known.union(apps.map(\.id))

@@ -14,8 +14,8 @@ indirect enum Activity {
     case writing(sentAt: Instant, isResult: Bool)
     /// Waiting for WeChat to say whether this token works.
     ///
-    /// `isReported` is true if the token has been reported, and no earlier probe has answered that.
-    case probing(Fingerprint, startedAt: Instant, isReported: Bool)
+    /// `settlesReport` is true if the token has been reported, and no earlier probe has answered that.
+    case probing(Fingerprint, startedAt: Instant, settlesReport: Bool)
     /// Waiting for the credential from the last leader.
     case asking(Forward)
 
