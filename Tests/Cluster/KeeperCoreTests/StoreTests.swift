@@ -35,6 +35,45 @@ import Testing
         #expect(cluster.time { cluster.serves() } < 7)
     }
 
+    @Test(arguments: [true, false])
+    func `a dead leader's call is not forgotten when Redis loses it`(hasSnapshot: Bool) {
+        let cluster = SimulatedCluster(schedules: Array(repeating: Schedule(watch: .zero), count: 3))
+        let leader = cluster.leader
+        let followers = cluster.running.filter { $0 !== leader }
+        let snapshot = cluster.world.redis.master
+
+        // Only one follower sees the call, and the other gets to Redis first afterwards.
+        followers[0].redisUnreachableUntil = cluster.world.now + 1
+        cluster.world.weChat.dropsResponses = true
+        leader.forceRefresh()
+        cluster.run(for: 1)
+        cluster.world.weChat.dropsResponses = false
+        followers[1].redisUnreachableUntil = cluster.world.now + 5
+
+        leader.kill()
+        if hasSnapshot {
+            cluster.world.redis.restart(with: snapshot)
+        } else {
+            cluster.world.redis.wipe()
+        }
+
+        cluster.run(for: 400)
+        #expect(cluster.serves())
+        #expect(cluster.rotations.count == 2)
+    }
+
+    @Test func `a call is not repeated if Redis restarts with its data`() {
+        let cluster = SimulatedCluster()
+        let old = cluster.world.weChat.newest(.classic)
+        cluster.leader.forceRefresh()
+        cluster.runUntil { cluster.world.weChat.newest(.classic) != old }
+        cluster.world.redis.restart(with: cluster.world.redis.master)
+
+        cluster.run(for: 120)
+        #expect(cluster.isHealthy)
+        #expect(cluster.rotations.count == 1)
+    }
+
     @Test func `an isolated node is ready until its token dies`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower

@@ -64,7 +64,7 @@ extension CredentialKeeper {
         }
         guard !isProvisional else { return }
 
-        let isMarkMissing = liveness.hasUnstoredCall && !stored.isMarked
+        let isMarkMissing = liveness.overridesRecord && !stored.isMarked
         if isMarkMissing {
             plan.consider(.put, at: replication.nextWrite)
         } else if context.situation.isLeader {

@@ -104,11 +104,15 @@ extension CredentialKeeper {
     ///   `plan` writes ours back.
     /// - A mark (an open call or `doubt`) is always trusted, because a false one costs only a rate-limited repair.
     /// - We trust the record's last failure, or its lack of marks, only if it holds the same credential as we do.
+    ///   A mark that disappears along with the store's data is written back.
     ///
     /// - Returns: whether anything changed. Most reads change nothing, and then nothing is published.
     @discardableResult
     private mutating func observe(_ reading: RecordReading, _ context: NodeContext) -> Bool {
         let before = self
+        if let current, replication.mayHaveLostMark(on: current, in: reading.record, context.situation) {
+            liveness.hasLostMark = true
+        }
         replication.observe(reading.record, at: context.now)
         let isFirstReading = before.replication.stored == nil
         let hasRecordChanged = replication.stored != before.replication.stored

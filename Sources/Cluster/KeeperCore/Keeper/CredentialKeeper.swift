@@ -148,6 +148,7 @@ struct CredentialKeeper {
             liveness.clearUnstoredCall()
             replication.abandonClosing()
         }
+        liveness.hasLostMark = false
         liveness.clearExternalDoubt()
 
         current = new

@@ -28,6 +28,10 @@ struct Liveness: Equatable {
     /// The record shows that call as open, but the store may lose the record, and another Redis client may erase its
     /// marks. While this is set, the token stays in doubt whatever the record says, and we mark the record again.
     private(set) var unstoredCallEnd: Instant?
+    /// Whether the record had a mark when the store lost data, and this node has not adopted a credential since.
+    ///
+    /// The node that made the call may have died, so this has the same effect as an unstored call of our own.
+    var hasLostMark = false
 
     /// The number of unexpected deaths that this node has seen since it started, as leader or follower.
     private(set) var earlyDeaths = 0
@@ -36,6 +40,8 @@ struct Liveness: Equatable {
     var isDead: Bool { death != nil }
     var isInDoubt: Bool { doubtSince != nil }
     var hasUnstoredCall: Bool { unstoredCallEnd != nil }
+    /// Whether the token is in doubt even if the record has no mark.
+    var overridesRecord: Bool { hasUnstoredCall || hasLostMark }
 
     func trust(_ schedule: Schedule) -> CredentialState.Trust {
         if isDead { return .dead }
@@ -69,9 +75,9 @@ struct Liveness: Equatable {
         unstoredCallEnd = nil
     }
 
-    /// Clears the doubt, unless one of our own calls caused it.
+    /// Clears the doubt, unless we know more than the record.
     mutating func clearExternalDoubt() {
-        if !hasUnstoredCall {
+        if !overridesRecord {
             doubtSince = nil
         }
     }

@@ -15,6 +15,7 @@ struct Replication {
 
     /// The record as we last saw it, or nil before the first read.
     private(set) var stored: Stored?
+    private var readAt = Instant.origin
     private(set) var callGuard = CallGuard()
 
     /// When we first saw that our credential was missing from the record, or nil if the record is up to date.
@@ -52,6 +53,15 @@ struct Replication {
         return storedVersion == Record.version(holding: credential)
     }
 
+    /// Whether the mark that we last saw on `credential` is gone, perhaps only because the store has lost data.
+    func mayHaveLostMark(on credential: Credential, in record: Record?, _ situation: Situation) -> Bool {
+        let wasMarked = holds(credential) && stored?.isMarked == true
+        guard wasMarked, record?.isMarked != true else { return false }
+
+        let wasDeleted = record == nil || record?.call?.isPlaceholder == true
+        return wasDeleted || situation.storeChangedAt > readAt
+    }
+
     /// The version for the result of a call that starts now.
     func nextVersion(after credential: Credential?, _ context: NodeContext) -> UInt64 {
         let storeTime = context.now + context.storeOffset
@@ -66,6 +76,7 @@ struct Replication {
             isMarked: record?.isMarked == true,
             isForeign: record?.isForeign == true
         )
+        readAt = now
         callGuard.observe(record, at: now)
     }
 
