@@ -63,7 +63,10 @@ final class SimulatedCluster {
     /// The time of each rotating call.
     var rotations: [Double] { calls.filter(\.kind.rotates).map(\.time) }
     var failedFetches: Int {
-        notices.count { if case .fetchFailed = $0 { true } else { false } }
+        notices.count { notice in
+            guard case .fetchFailed = notice else { return false }
+            return true
+        }
     }
     /// The combined alarms from all running nodes.
     var alarms: [ClusterAlarm.Kind] { running.flatMap { $0.snapshot.alarms(at: $0.now) }.map(\.kind) }
