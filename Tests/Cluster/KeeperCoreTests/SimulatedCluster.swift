@@ -174,6 +174,12 @@ extension SimulatedNode {
     /// The `expires_in` that clients receive, or zero if they get an error.
     func expiresIn(_ id: CredentialID) -> Int64 { read(id)?.expiresIn ?? 0 }
 
+    /// Whether the node knows of a call that may have replaced the credential.
+    func doubts(_ id: CredentialID) -> Bool {
+        guard case .inDoubt = snapshot.credentials[id]?.trust else { return false }
+        return true
+    }
+
     /// Requests a forced refresh without waiting for the response.
     func forceRefresh(_ id: CredentialID = .classic) {
         requestRefresh(RefreshRequest(credentialID: id, reason: .forced))

@@ -74,6 +74,42 @@ import Testing
         #expect(cluster.rotations.count == 1)
     }
 
+    @Test func `a call is not repeated if Redis loses its result and the leader restores it`() {
+        let cluster = SimulatedCluster()
+        let leader = cluster.leader
+        let followers = cluster.running.filter { $0 !== leader }
+        leader.forceRefresh()
+        cluster.runUntil { followers.allSatisfy { $0.doubts(.classic) } }
+
+        // The followers miss the result, and get to the empty Redis before the leader does.
+        for follower in followers {
+            follower.redisUnreachableUntil = .infinity
+        }
+        cluster.runUntil { cluster.record?.isMarked == false }
+        cluster.world.redis.wipe()
+        leader.redisUnreachableUntil = cluster.world.now + 0.7
+        for follower in followers {
+            follower.redisUnreachableUntil = 0
+        }
+
+        cluster.run(for: 120)
+        #expect(cluster.isHealthy)
+        #expect(cluster.rotations.count == 1)
+    }
+
+    @Test func `a follower does not restore a lost mark over a record that it cannot decrypt`() {
+        let cluster = SimulatedCluster()
+        cluster.leader.forceRefresh()
+        cluster.runUntil { cluster.follower.doubts(.classic) }
+        cluster.leader.kill()
+
+        cluster.record?.call = nil
+        cluster.record?.credential = nil
+        cluster.world.redis.restart(with: cluster.world.redis.master)
+        cluster.run(for: 1.8)
+        #expect(cluster.record?.isForeign == true)
+    }
+
     @Test func `an isolated node is ready until its token dies`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower

@@ -32,6 +32,7 @@ extension CredentialKeeper {
         guard !activity.isBusy else { return plan }
 
         planWrite(&plan, context)
+        planLostMark(&plan, context)
         planFetches(&plan, context)
         planDoubtMark(&plan, context)
         planRequestToLeader(&plan, context)
@@ -64,7 +65,7 @@ extension CredentialKeeper {
         }
         guard !isProvisional else { return }
 
-        let isMarkMissing = liveness.overridesRecord && !stored.isMarked
+        let isMarkMissing = liveness.hasUnstoredCall && !stored.isMarked
         if isMarkMissing {
             plan.consider(.put, at: replication.nextWrite)
         } else if context.situation.isLeader {
@@ -75,6 +76,16 @@ extension CredentialKeeper {
         } else if let behindSince = replication.behindSince, !stored.isForeign {
             // The leader may have started after the store lost the token, in which case it cannot restore it.
             plan.consider(.put, at: max(replication.nextWrite, behindSince + Schedule.restoreDelay))
+        }
+    }
+
+    /// Restores a mark that the store has lost, unless the record is missing or older and `planWrite` restores both.
+    ///
+    /// If the leader has survived, it first gets time to restore the call's result, which needs no mark.
+    private func planLostMark(_ plan: inout Plan, _ context: NodeContext) {
+        guard let markLostAt = liveness.markLostAt, context.situation.isStoreReachable else { return }
+        if replication.holds(current), replication.isRecordUnmarked {
+            plan.consider(.put, at: max(replication.nextWrite, markLostAt + Schedule.restoreDelay))
         }
     }
 

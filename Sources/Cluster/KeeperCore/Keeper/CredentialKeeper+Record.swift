@@ -111,7 +111,7 @@ extension CredentialKeeper {
     private mutating func observe(_ reading: RecordReading, _ context: NodeContext) -> Bool {
         let before = self
         if let current, replication.mayHaveLostMark(on: current, in: reading.record, context.situation) {
-            liveness.hasLostMark = true
+            liveness.recordLostMark(at: context.now)
         }
         replication.observe(reading.record, at: context.now)
         let isFirstReading = before.replication.stored == nil

@@ -148,7 +148,7 @@ struct CredentialKeeper {
             liveness.clearUnstoredCall()
             replication.abandonClosing()
         }
-        liveness.hasLostMark = false
+        liveness.clearLostMark()
         liveness.clearExternalDoubt()
 
         current = new

@@ -28,10 +28,10 @@ struct Liveness: Equatable {
     /// The record shows that call as open, but the store may lose the record, and another Redis client may erase its
     /// marks. While this is set, the token stays in doubt whatever the record says, and we mark the record again.
     private(set) var unstoredCallEnd: Instant?
-    /// Whether the record had a mark when the store lost data, and this node has not adopted a credential since.
+    /// When we saw that the store had lost a mark, or nil if it has lost none since we adopted the credential.
     ///
-    /// The node that made the call may have died, so this has the same effect as an unstored call of our own.
-    var hasLostMark = false
+    /// The node that made the call may have died, so this too keeps the token in doubt whatever the record says.
+    private(set) var markLostAt: Instant?
 
     /// The number of unexpected deaths that this node has seen since it started, as leader or follower.
     private(set) var earlyDeaths = 0
@@ -40,8 +40,6 @@ struct Liveness: Equatable {
     var isDead: Bool { death != nil }
     var isInDoubt: Bool { doubtSince != nil }
     var hasUnstoredCall: Bool { unstoredCallEnd != nil }
-    /// Whether the token is in doubt even if the record has no mark.
-    var overridesRecord: Bool { hasUnstoredCall || hasLostMark }
 
     func trust(_ schedule: Schedule) -> CredentialState.Trust {
         if isDead { return .dead }
@@ -75,9 +73,18 @@ struct Liveness: Equatable {
         unstoredCallEnd = nil
     }
 
+    mutating func recordLostMark(at moment: Instant) {
+        doubt(since: moment)
+        markLostAt = moment
+    }
+
+    mutating func clearLostMark() {
+        markLostAt = nil
+    }
+
     /// Clears the doubt, unless we know more than the record.
     mutating func clearExternalDoubt() {
-        if !overridesRecord {
+        if !hasUnstoredCall, markLostAt == nil {
             doubtSince = nil
         }
     }
