@@ -12,7 +12,7 @@
 #   costs            3 *        Bounds on the time and memory that hostile input and floods take. Run it on its own.
 #   worlds          35 *        10,000 simulated worlds of each kind.
 #   drills          19          Every drill, behind HAProxy. A slow takeover fails it, so run it on its own.
-#   drills-nginx     6          The same behind nginx and over TLS, without the drills that need health checks.
+#   drills-nginx     6          The same with nginx and TLS, without those that need health checks. Run it alone.
 #   drills-tcp      11          The drills with degraded nodes, behind a TCP balancer that only checks /readyz.
 #   storm            6          Five minutes of random faults, with a new seed each time.
 #   storm-sentinel   6

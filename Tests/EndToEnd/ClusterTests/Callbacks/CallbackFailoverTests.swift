@@ -2,12 +2,13 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// In long-run mode, these tests send 10,000 pushes and outages last up to five minutes.
+/// In long-run mode, these tests send 4,000 pushes and outages last up to five minutes.
 ///
 /// They run one at a time, because each keeps much of a core busy.
 @Suite(.throttled, .serialized) struct CallbackFailoverTests {
-    private let count = isLongRun ? 10_000 : 80
-    private let perSecond = isLongRun ? 50 : 8
+    private let count = isLongRun ? 4_000 : 80
+    /// At 50 a second, the load saturates two cores and starves the other suites.
+    private let perSecond = isLongRun ? 20 : 8
     /// Each response that a pull subscriber misses delays its events by a minute.
     private let deliveryTimeout = Duration.seconds(isLongRun ? 600 : 200)
     private let subscriberDowntime = Duration.seconds(isLongRun ? 60 : 5)
@@ -79,11 +80,10 @@ import WeChatSimulator
     @Test func `pushes are acknowledged during a Redis outage and delivered afterwards`() async throws {
         try await withLoad { cluster, load in
             let seconds = isLongRun ? 300 : 5
-            let rate = min(perSecond, 20)
             await cluster.redis.stop()
-            try await load.push(seconds * rate, perSecond: rate)
-            #expect(load.acknowledgedCount == seconds * rate)
-            #expect(load.replyCount == seconds * rate)
+            try await load.push(seconds * perSecond, perSecond: perSecond)
+            #expect(load.acknowledgedCount == seconds * perSecond)
+            #expect(load.replyCount == seconds * perSecond)
 
             try await cluster.redis.start()
             try await load.waitForAllEvents(within: deliveryTimeout)
