@@ -74,19 +74,25 @@ import Testing
         #expect(cluster.rotations.count == 1)
     }
 
-    @Test func `a call is not repeated if Redis loses its result and the leader restores it`() {
+    @Test(arguments: [true, false])
+    func `a call is not repeated if Redis loses its result and the leader restores it`(hasSnapshot: Bool) {
         let cluster = SimulatedCluster()
+        let snapshot = cluster.world.redis.master
         let leader = cluster.leader
         let followers = cluster.running.filter { $0 !== leader }
         leader.forceRefresh()
         cluster.runUntil { followers.allSatisfy { $0.doubts(.classic) } }
 
-        // The followers miss the result, and get to the empty Redis before the leader does.
+        // The followers miss the result, and get to Redis before the leader does once it has lost its data.
         for follower in followers {
             follower.redisUnreachableUntil = .infinity
         }
         cluster.runUntil { cluster.record?.isMarked == false }
-        cluster.world.redis.wipe()
+        if hasSnapshot {
+            cluster.world.redis.restart(with: snapshot)
+        } else {
+            cluster.world.redis.wipe()
+        }
         leader.redisUnreachableUntil = cluster.world.now + 0.7
         for follower in followers {
             follower.redisUnreachableUntil = 0
@@ -106,6 +112,7 @@ import Testing
         cluster.record?.call = nil
         cluster.record?.credential = nil
         cluster.world.redis.restart(with: cluster.world.redis.master)
+        // Longer than `restoreDelay`, but too short for a follower to take the lease.
         cluster.run(for: 1.8)
         #expect(cluster.record?.isForeign == true)
     }
