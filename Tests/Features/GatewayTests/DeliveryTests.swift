@@ -171,9 +171,10 @@ import WeChatSimulator
     }
 
     @Test func `a slow reader applies backpressure, and disconnecting cancels the call`() async throws {
-        let largeFile: ScriptedWeChat.Script = { _ in
-            "HTTP/1.1 200 OK\r\nContent-Type: image/jpeg\r\n\r\n" + String(repeating: "x", count: 50_000_000)
-        }
+        // Repeating a single character 50 million times would take seconds.
+        let kilobyte = String(repeating: "x", count: 1000)
+        let file = String(repeating: kilobyte, count: 50_000)
+        let largeFile: ScriptedWeChat.Script = { _ in "HTTP/1.1 200 OK\r\nContent-Type: image/jpeg\r\n\r\n" + file }
         try await TestServer.withScriptedWeChat(responding: largeFile) { node, wechat in
             let request = try node.curlRequest("/cgi-bin/media/get")
             var stream: CurlStream? = try await CurlClient.shared.open(request, before: .now + .seconds(60))

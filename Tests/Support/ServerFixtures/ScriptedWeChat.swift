@@ -5,6 +5,7 @@ import Synchronization
 /// A fake WeChat server that responds to each request with raw text, and then closes the connection.
 final class ScriptedWeChat: ChannelInboundHandler, Sendable {
     typealias InboundIn = ByteBuffer
+    /// Must be quick, because it runs on an event loop that all tests share.
     typealias Script = @Sendable (_ target: String) -> String
 
     /// Responds to every call with an empty object.
