@@ -13,7 +13,7 @@ public sealed class Keeper
         [property: JsonPropertyName("access_token")] string Token,
         [property: JsonPropertyName("expires_in")] long Life);
 
-    private sealed record Cached(string Token, long AskAgain, long Expires);
+    private sealed record Cached(string Token, long AskAgain, long KeepUntil);
 
     private readonly HttpClient http = new();
     private readonly SemaphoreSlim refreshing = new(1);
@@ -28,7 +28,7 @@ public sealed class Keeper
         this.appid = appid;
     }
 
-    /// <summary>The current token, cached for a minute, or until it expires if wxkeeper is unreachable.</summary>
+    /// <summary>The current token, cached for a minute, or up to two hours if wxkeeper is unreachable.</summary>
     public async Task<string> TokenAsync()
     {
         var old = cached;
@@ -38,7 +38,7 @@ public sealed class Keeper
             var path = "/token?appid=" + Uri.EscapeDataString(appid);
             return await AskAsync(new HttpRequestMessage(HttpMethod.Get, path), 5);
         }
-        catch (Exception) when (old != null && Environment.TickCount64 < old.Expires)
+        catch (Exception) when (old != null && Environment.TickCount64 < old.KeepUntil)
         {
             cached = old with { AskAgain = Environment.TickCount64 + 5000 };
             return old.Token;
@@ -75,7 +75,8 @@ public sealed class Keeper
         if (!response.IsSuccessStatusCode)
             throw new HttpRequestException("wxkeeper: " + await response.Content.ReadAsStringAsync());
         var answer = (await response.Content.ReadFromJsonAsync<Answer>(cancellationToken: limit.Token))!;
-        cached = new Cached(answer.Token, asked + Math.Min(60, answer.Life) * 1000, asked + answer.Life * 1000);
+        var keepUntil = asked + 7200 * 1000;                // a token that is not renewed can outlast expires_in
+        cached = new Cached(answer.Token, asked + Math.Min(60, answer.Life) * 1000, keepUntil);
         return answer.Token;
     }
 }

@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 public final class Keeper {
   private static final class Cached {
     final String token;
-    final long askAgain, expires;
+    final long askAgain, keepUntil;
 
-    Cached(String token, long askAgain, long expires) {
+    Cached(String token, long askAgain, long keepUntil) {
       this.token = token;
       this.askAgain = askAgain;
-      this.expires = expires;
+      this.keepUntil = keepUntil;
     }
   }
 
@@ -33,15 +33,15 @@ public final class Keeper {
     this.appid = appid;
   }
 
-  /** The current token, cached for a minute, or until it expires if wxkeeper is unreachable. */
+  /** The current token, cached for a minute, or up to two hours if wxkeeper is unreachable. */
   public String token() {
     Cached old = cached;
     if (now() < old.askAgain) return old.token;
     try {
       return ask("/token?appid=" + appid, null, 5);
     } catch (IOException error) {
-      if (now() >= old.expires) throw new UncheckedIOException(error);
-      cached = new Cached(old.token, now() + 5, old.expires);
+      if (now() >= old.keepUntil) throw new UncheckedIOException(error);
+      cached = new Cached(old.token, now() + 5, old.keepUntil);
       return old.token;
     }
   }
@@ -76,7 +76,8 @@ public final class Keeper {
       if (http.getResponseCode() != 200) throw new IOException("wxkeeper: " + http.getResponseCode() + ": " + text);
       String token = field("access_token", text);
       long life = Long.parseLong(field("expires_in", text));
-      cached = new Cached(token, asked + Math.min(60, life), asked + life);
+      long keepUntil = asked + 7200; // a token that is not renewed can outlast expires_in
+      cached = new Cached(token, asked + Math.min(60, life), keepUntil);
       return token;
     }
   }

@@ -8,14 +8,14 @@ final class Keeper
     private string $appid;
     private string $token = '';
     private int $askAgain = 0;
-    private int $expires = 0;
+    private int $keepUntil = 0;
 
     public function __construct(string $url, string $key, string $appid)
     {
         [$this->url, $this->key, $this->appid] = [$url, $key, $appid];
     }
 
-    /** The current token, cached in this object for a minute, or until it expires if wxkeeper is unreachable. */
+    /** The current token, cached in this object for a minute, or up to two hours if wxkeeper is unreachable. */
     public function token(): string
     {
         if (time() < $this->askAgain) {
@@ -24,7 +24,7 @@ final class Keeper
         try {
             return $this->ask('/token?appid=' . rawurlencode($this->appid), ['timeout' => 5]);
         } catch (RuntimeException $error) {
-            if (time() >= $this->expires) {
+            if (time() >= $this->keepUntil) {
                 throw $error;
             }
             $this->askAgain = time() + 5;
@@ -50,7 +50,7 @@ final class Keeper
             throw new RuntimeException('wxkeeper: ' . ($text ?: error_get_last()['message'] ?? 'no response'));
         }
         $this->askAgain = $asked + min(60, $answer['expires_in']);
-        $this->expires = $asked + $answer['expires_in'];
+        $this->keepUntil = $asked + 7200; // a token that is not renewed can outlast expires_in
         return $this->token = $answer['access_token'];
     }
 }

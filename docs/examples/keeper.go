@@ -30,19 +30,19 @@ type failure struct {
 }
 
 type cached struct {
-	token             string
-	askAgain, expires time.Time
+	token               string
+	askAgain, keepUntil time.Time
 }
 
-// Token returns the current token, cached for a minute, or until it expires if wxkeeper is unreachable.
+// Token returns the current token, cached for a minute, or up to two hours if wxkeeper is unreachable.
 func (c *Client) Token(ctx context.Context) (string, error) {
 	old := c.cached.Load()
 	if old != nil && time.Now().Before(old.askAgain) {
 		return old.token, nil
 	}
 	token, err := c.ask(ctx, 5*time.Second, http.MethodGet, "/token?appid="+url.QueryEscape(c.AppID), nil)
-	if err != nil && old != nil && time.Now().Before(old.expires) {
-		c.cached.Store(&cached{old.token, time.Now().Add(5 * time.Second), old.expires})
+	if err != nil && old != nil && time.Now().Before(old.keepUntil) {
+		c.cached.Store(&cached{old.token, time.Now().Add(5 * time.Second), old.keepUntil})
 		return old.token, nil
 	}
 	return token, err
@@ -94,11 +94,11 @@ func (c *Client) ask(ctx context.Context, limit time.Duration, method, path stri
 	if response.StatusCode != http.StatusOK {
 		return "", fmt.Errorf("wxkeeper: %s: %s", response.Status, answer.Message)
 	}
-	expires := asked.Add(time.Duration(answer.Life) * time.Second)
 	askAgain := asked.Add(time.Minute)
-	if askAgain.After(expires) {
-		askAgain = expires
+	if answer.Life < 60 {
+		askAgain = asked.Add(time.Duration(answer.Life) * time.Second)
 	}
-	c.cached.Store(&cached{answer.Token, askAgain, expires})
+	keepUntil := asked.Add(2 * time.Hour) // a token that is not renewed can outlast expires_in
+	c.cached.Store(&cached{answer.Token, askAgain, keepUntil})
 	return answer.Token, nil
 }

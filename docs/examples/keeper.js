@@ -1,19 +1,19 @@
 // Gets the access_token of one app from wxkeeper. Needs Node 18.
 class Keeper {
-  #cached = { token: null, askAgain: 0, expires: 0 }
+  #cached = { token: null, askAgain: 0, keepUntil: 0 }
   #refreshing = Promise.resolve()
   #failed = { refused: null, error: null, until: 0 }
 
   constructor (url, key, appid) { Object.assign(this, { url, key, appid }) }
 
-  /** The current token, cached for a minute, or until it expires if wxkeeper is unreachable. */
+  /** The current token, cached for a minute, or up to two hours if wxkeeper is unreachable. */
   async token () {
     const old = this.#cached
     if (Date.now() < old.askAgain) return old.token
     try {
       return await this.#ask(`/token?appid=${encodeURIComponent(this.appid)}`, 5000)
     } catch (error) {
-      if (Date.now() >= old.expires) throw error
+      if (Date.now() >= old.keepUntil) throw error
       this.#cached = { ...old, askAgain: Date.now() + 5000 }
       return old.token
     }
@@ -45,7 +45,8 @@ class Keeper {
     })
     if (!response.ok) throw new Error(`wxkeeper: ${response.status}: ${await response.text()}`)
     const { access_token: token, expires_in: life } = await response.json()
-    this.#cached = { token, askAgain: asked + Math.min(60, life) * 1000, expires: asked + life * 1000 }
+    const keepUntil = asked + 7200 * 1000 // a token that is not renewed can outlast expires_in
+    this.#cached = { token, askAgain: asked + Math.min(60, life) * 1000, keepUntil }
     return token
   }
 }

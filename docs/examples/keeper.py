@@ -10,20 +10,20 @@ class Keeper:
         self.url, self.appid = url, appid
         self._headers = {"Authorization": "Bearer " + key}
         self._refreshing = threading.Lock()
-        self._cached = (None, 0, 0)  # token, when to ask again, when it expires
+        self._cached = (None, 0, 0)  # token, when to ask again, when to discard it
         self._failed = (None, 0, None)  # the last failed report: token, when to try again, error
 
     def token(self):
-        """The current token, cached for a minute, or until it expires if wxkeeper is unreachable."""
-        token, ask_again, expires = self._cached
+        """The current token, cached for a minute, or up to two hours if wxkeeper is unreachable."""
+        token, ask_again, keep_until = self._cached
         if time.monotonic() < ask_again:
             return token
         try:
             return self._ask("GET", "/token", timeout=5, params={"appid": self.appid})
         except requests.RequestException:
-            if time.monotonic() >= expires:
+            if time.monotonic() >= keep_until:
                 raise
-            self._cached = (token, time.monotonic() + 5, expires)
+            self._cached = (token, time.monotonic() + 5, keep_until)
             return token
 
     def refresh(self, refused):
@@ -48,6 +48,6 @@ class Keeper:
         if not response.ok:
             raise requests.HTTPError(f"wxkeeper: {response.status_code}: {response.text}", response=response)
         answer = response.json()
-        life = answer["expires_in"]
-        self._cached = (answer["access_token"], asked + min(60, life), asked + life)
+        keep_until = asked + 7200  # a token that is not renewed can outlast expires_in
+        self._cached = (answer["access_token"], asked + min(60, answer["expires_in"]), keep_until)
         return answer["access_token"]

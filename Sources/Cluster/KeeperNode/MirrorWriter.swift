@@ -12,6 +12,7 @@ import Threads
 ///
 /// A mirror is written when its token changes. All mirrors are checked after a takeover, after a Redis outage and every
 /// five seconds. This repairs keys that other programs have deleted or overwritten, and late writes by a former leader.
+/// It also keeps the published expiry in the future while a classic token waits for its renewal.
 ///
 /// Each check also deletes the keys that hold the token of an app that no longer publishes there. Redis records which
 /// keys those are, so this works after a restart and on a new leader too.
@@ -186,8 +187,15 @@ final class MirrorWriter: Sendable {
         // If we have no token, the keys may still hold a good one from the server that we are replacing.
         guard case .token(let reading) = table.read(CredentialID(app)) else { return nil }
 
-        // Keep the full TTL even if the token is in doubt. Otherwise, a program might find no token and fetch its own.
-        let credential = reading.credential
-        return TokenMirror(of: app, token: credential.token, timeLeft: credential.expiresAt - clock.now, keys: keys)
+        // A program that finds no token, or an expired one, may fetch its own. So the keys last for the token's whole
+        // lifetime, and doubt shortens neither time.
+        let now = clock.now
+        return TokenMirror(
+            of: app,
+            token: reading.credential.token,
+            timeLeft: reading.credential.expiresAt - now,
+            expiresIn: reading.earliestPlannedEnd - now,
+            keys: keys
+        )
     }
 }

@@ -9,12 +9,16 @@ package struct TokenMirror: Hashable, Sendable {
     ///
     /// An expired token is not written.
     package var timeLeft: Duration
+    /// How long programs may cache the token, which sets the value of the expiry keys.
+    package var expiresIn: Duration
     package var keys: [MirrorKey]
 
-    package init(of app: AppID, token: Token?, timeLeft: Duration, keys: [MirrorKey]) {
+    /// Creates a mirror whose `expiresIn` is `timeLeft`, unless it is given.
+    package init(of app: AppID, token: Token?, timeLeft: Duration, expiresIn: Duration? = nil, keys: [MirrorKey]) {
         self.app = app
         self.token = token
         self.timeLeft = timeLeft
+        self.expiresIn = expiresIn ?? timeLeft
         self.keys = keys
     }
 }

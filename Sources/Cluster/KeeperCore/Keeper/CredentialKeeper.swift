@@ -171,6 +171,7 @@ struct CredentialKeeper {
             trust: liveness.trust(context.schedule),
             lastFailure: retry.lastFailure,
             nextAttempt: nextAttempt(context),
+            plannedRotation: plannedRotation(context.schedule),
             firstFetchedAt: firstFetchedAt,
             rotations: limiter.rotations,
             rotationPeriodEnd: limiter.periodEnd,
@@ -181,6 +182,15 @@ struct CredentialKeeper {
             isStoreUnavailable: context.situation.isStoreUnavailable,
             isWithheld: context.situation.isIsolated && needsRotation,
             isOutOfSync: isOutOfSync(context)
+        )
+    }
+
+    private func plannedRotation(_ schedule: Schedule) -> CredentialState.PlannedRotation? {
+        guard let ownCredential, ownCredential.tokenType.policy.fetchRotates else { return nil }
+        // Any node may be the leader by then, so assume the lowest jitter instead of our own.
+        return CredentialState.PlannedRotation(
+            earliestStart: schedule.dueTime(of: ownCredential, jitter: 0),
+            usableOverlap: schedule.usableOverlap
         )
     }
 

@@ -16,6 +16,14 @@ package struct CredentialState: Equatable, Sendable {
         case dead
     }
 
+    /// A regular renewal that will end the token before it expires.
+    struct PlannedRotation: Equatable, Sendable {
+        /// No node starts it before this time.
+        var earliestStart: Instant
+        /// See `Schedule.usableOverlap`.
+        var usableOverlap: Duration
+    }
+
     package var spec: CredentialSpec
     /// The newest known credential, which may have expired.
     package var credential: Credential?
@@ -29,6 +37,8 @@ package struct CredentialState: Equatable, Sendable {
     /// A follower knows this only after WeChat has rejected a call.
     package var nextAttempt: Instant?
 
+    /// Nil unless `credential` is a classic token.
+    var plannedRotation: PlannedRotation?
     /// When the credential replaced the previous one.
     ///
     /// `fetchedAt` is later if WeChat has returned it again since then.
@@ -75,12 +85,20 @@ package struct CredentialState: Equatable, Sendable {
         // A dead token together with a wrong AppSecret means that the secret was reset, so give callers that error.
         if trust == .dead, lastFailure?.weChatError?.kind == .wrongSecret { return nil }
 
-        let timeLeft = guaranteedTimeLeft(of: credential, at: now)
-        guard timeLeft > .zero else { return Reading(credential: credential, expiresIn: 1, isStale: true) }
+        let plannedEnd = earliestPlannedEnd(of: credential, at: now)
+        let timeLeft = timeLeftWithoutRenewal(of: credential, at: now)
+        guard timeLeft > .zero else {
+            return Reading(credential: credential, expiresIn: 1, earliestPlannedEnd: plannedEnd, isStale: true)
+        }
 
+        let promised = min(timeLeft, plannedEnd - now)
         let minSeconds: Int64 = trust == .trusted ? 0 : 1
-        let expiresIn = max(timeLeft.wholeSeconds, minSeconds)
-        return Reading(credential: credential, expiresIn: expiresIn, isStale: now >= staleAt)
+        return Reading(
+            credential: credential,
+            expiresIn: max(promised.wholeSeconds, minSeconds),
+            earliestPlannedEnd: plannedEnd,
+            isStale: now >= staleAt
+        )
     }
 
     /// Whether there is a credential to serve, even one that is marked as dead.
@@ -101,7 +119,18 @@ package struct CredentialState: Equatable, Sendable {
         return isStoreUnavailable ? Schedule.weComGrace + Schedule.responseWait : Schedule.weComGrace
     }
 
-    private func guaranteedTimeLeft(of credential: Credential, at now: Instant) -> Duration {
+    /// When the credential expires, or when its renewal may end it if that is sooner.
+    ///
+    /// Programs cache a token for as long as we say, so we never state more. With the defaults, a new classic token has
+    /// 3510 s. From its 54th minute it has a steady 270 s, because the renewal may then start at any moment.
+    private func earliestPlannedEnd(of credential: Credential, at now: Instant) -> Instant {
+        guard let plannedRotation else { return credential.expiresAt }
+        let start = max(now, plannedRotation.earliestStart)
+        return min(credential.expiresAt, start + plannedRotation.usableOverlap)
+    }
+
+    /// How long the credential is sure to work if no further call replaces it.
+    private func timeLeftWithoutRenewal(of credential: Credential, at now: Instant) -> Duration {
         switch trust {
         case .trusted: (credential.expiresAt - now).atLeastZero
         case .inDoubt(let guaranteedUntil, _): (min(guaranteedUntil, credential.expiresAt) - now).atLeastZero
@@ -145,7 +174,7 @@ package struct CredentialState: Equatable, Sendable {
         if !isUsable(at: now) {
             alarms.append(.noToken(id, waitsForRedis ? FetchFailure(.needsStore) : reasonForNoToken))
         } else if let credential, waitsForRedis {
-            alarms.append(.classicExpiring(id, timeLeft: guaranteedTimeLeft(of: credential, at: now)))
+            alarms.append(.classicExpiring(id, timeLeft: timeLeftWithoutRenewal(of: credential, at: now)))
         }
 
         if let lastFailure {

@@ -11,10 +11,14 @@ package enum TokenReading: Equatable, Sendable {
 /// A credential as it is served to callers.
 package struct Reading: Equatable, Sendable {
     package var credential: Credential
-    /// How many seconds a caller can rely on it.
+    /// How many seconds a caller can rely on it, whenever it is renewed.
     ///
     /// This is 1 if it is dead or has been in doubt for too long.
     package var expiresIn: Int64
+    /// The earliest time at which its expiry or a planned renewal can end it.
+    ///
+    /// Unlike `expiresIn`, this ignores whether it is in doubt or dead.
+    package var earliestPlannedEnd: Instant
     /// Whether the node is unable to confirm that this is the newest credential.
     package var isStale: Bool
 }

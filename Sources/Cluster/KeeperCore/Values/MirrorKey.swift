@@ -4,7 +4,7 @@ package struct MirrorKey: Hashable, Sendable {
         case token
         /// The token as a JSON string.
         case quotedToken
-        /// The token's expiry minus a margin, in Unix seconds.
+        /// `Reading.earliestPlannedEnd` minus a margin, in Unix seconds.
         case end(marginSeconds: Int)
     }
 

@@ -21,7 +21,7 @@ struct MirrorEntry {
     static func all(of mirror: TokenMirror) -> [MirrorEntry] {
         let ttl = mirror.timeLeft.milliseconds
         guard let token = mirror.token, ttl > 0 else { return [] }
-        let unixExpiry = Int(Date.now.timeIntervalSince1970 + mirror.timeLeft.inSeconds)
+        let unixExpiry = Int(Date.now.timeIntervalSince1970 + mirror.expiresIn.inSeconds)
 
         return mirror.keys.map { key in
             let value =
