@@ -5,8 +5,12 @@ package import KeeperCore
 ///
 /// Throughout the run, the world checks these invariants:
 /// - Rotating calls never overlap, and are never made without Redis.
-/// - No rotation is lost without a mark, and nothing provisional is stored.
-/// - No node reverts to an older token, overstates a token's lifetime, or forgets which app a served token belongs to.
+/// - Whenever a rotating call is executed or closed, a classic record holds WeChat's newest token or has a mark. After
+///   data loss or another program's fetch, this is suspended for that credential until its next token is stored.
+/// - Nothing provisional is stored.
+/// - No node reverts to an older token, or forgets which app a served token belongs to.
+/// - No node overestimates a token's nominal expiry, unless Redis's clock has jumped. Only `renewals` also compares
+///   `expires_in` with the moment at which the token really ends.
 /// - Every caller gets exactly one response, on time, and a report of a dead token never gets that token back.
 ///
 /// Worlds with long-lived tokens end with a `PartialFailure`, which checks where the load balancers send requests.
@@ -22,6 +26,8 @@ package struct Trial: Sendable {
         case outage
         /// No storm, but fetches that fail at some nodes only. See `FetchTrial`.
         case fetches
+        /// No storm, but planned renewals amid faults that cause no other rotation. See `RenewalTrial`.
+        case renewals
     }
 
     package struct Outcome: Equatable, Sendable {
@@ -48,18 +54,26 @@ package struct Trial: Sendable {
     ///
     /// If `trace` is set, it receives a line for every fault and action. Tracing slows the run considerably.
     package func run(seed: UInt64, trace: ((String) -> Void)? = nil) -> Outcome {
-        kind == .fetches ? runFetchTrial(seed: seed, trace: trace) : runStorm(seed: seed, trace: trace)
+        switch kind {
+        case .ordinary, .replicas, .harsh, .outage:
+            return runStorm(seed: seed, trace: trace)
+        case .fetches:
+            let trial = FetchTrial(seed: seed, without: omittedRule)
+            return run(trial.run, in: trial.world, trace: trace)
+        case .renewals:
+            let trial = RenewalTrial(seed: seed, without: omittedRule)
+            return run(trial.run, in: trial.world, trace: trace)
+        }
     }
 
-    private func runFetchTrial(seed: UInt64, trace: ((String) -> Void)?) -> Outcome {
-        let trial = FetchTrial(seed: seed, without: omittedRule)
-        let world = trial.world
+    /// Runs a script that returns the number of faults it has injected.
+    private func run(_ script: () -> Int, in world: World, trace: ((String) -> Void)?) -> Outcome {
         defer { world.end() }
 
         if let trace {
             startTracing(world, to: trace)
         }
-        let faults = trial.run()
+        let faults = script()
         return Outcome(violation: world.violation, faults: faults, rotations: world.weChat.rotations)
     }
 

@@ -16,7 +16,9 @@ package final class World {
     struct Expectations {
         /// If a classic record lacks WeChat's newest token, it is marked as possibly outdated.
         var marksOnLostTokens = true
-        /// No node overstates a credential's lifetime.
+        /// The credentials for which `marksOnLostTokens` is suspended, and since when.
+        var marksSuspendedSince: [CredentialID: Double] = [:]
+        /// No node overestimates a credential's nominal expiry.
         var trueExpiry = true
         /// No node rotates a token, and every node keeps serving one that works.
         var noRotation = false

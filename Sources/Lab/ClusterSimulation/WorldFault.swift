@@ -20,19 +20,13 @@ enum WorldFault: CaseIterable {
     static let dataLoss: [WorldFault] = [.wipe, .rollBack, .deleteLease, .deleteRecord, .corruptRecord, .failOver]
     /// Faults that justify a rotation.
     static let tokenLoss: [WorldFault] = [.revoke, .externalFetch, .forgeDoubt, .jumpRedisClock, .rejectProbes]
-
-    /// Whether this fault can leave a record outdated without marking it as such.
-    var hidesRotations: Bool {
-        let losesRecords = Self.dataLoss.contains(self) && self != .deleteLease
-        return losesRecords || self == .externalFetch
-    }
 }
 
 extension World {
     /// Injects a self-healing fault, using the given node or credential if the fault needs one.
     func inject(_ fault: WorldFault, at node: SimulatedNode, credential id: CredentialID) {
-        if fault.hidesRotations {
-            expects.marksOnLostTokens = false
+        for affected in recordsOutdated(by: fault, credential: id) {
+            expects.marksSuspendedSince[affected] = now
         }
 
         switch fault {
@@ -88,6 +82,16 @@ extension World {
             other.redisUnreachableUntil = end
             other.blockedUntil[node.name] = end
             node.blockedUntil[other.name] = end
+        }
+    }
+
+    /// The records that a fault can leave outdated without marking them as such.
+    private func recordsOutdated(by fault: WorldFault, credential id: CredentialID) -> [CredentialID] {
+        switch fault {
+        case .wipe, .rollBack, .failOver: nodes.flatMap(\.credentials).map(\.id)
+        case .deleteRecord, .corruptRecord: [id]
+        case .externalFetch: [CredentialID(id.app)]
+        default: []
         }
     }
 

@@ -251,6 +251,6 @@ import Testing
         let node = cluster.follower
         node.restart()
         cluster.run(for: 1)
-        #expect((6970...7000).contains(node.expiresIn(.classic)))
+        #expect((3280...3310).contains(node.expiresIn(.classic)))
     }
 }

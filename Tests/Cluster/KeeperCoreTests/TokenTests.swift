@@ -28,6 +28,17 @@ import Testing
         #expect((2...maxCalls).contains(cluster.calls.count))
     }
 
+    @Test(arguments: [(0, 3510), (1800, 1710), (3240, 270), (6000, 270), (7100, 100)])
+    func `a classic token's expires_in allows for its renewal`(age: Int, expiresIn: Int64) throws {
+        let cluster = SimulatedCluster()
+        let state = try #require(cluster.follower.snapshot.credentials[.classic])
+        let fetchedAt = try #require(state.credential?.fetchedAt)
+
+        // Read a moment early, because the result is rounded down.
+        let reading = state.reading(staleAt: .origin, at: fetchedAt + .seconds(age) - .milliseconds(1))
+        #expect(reading?.expiresIn == expiresIn)
+    }
+
     @Test func `a ticket gets its full lifetime only after the node has seen it change`() {
         let cluster = SimulatedCluster([.classic, .ticket])
         cluster.run(for: 7000, every: 50) {
@@ -333,7 +344,7 @@ import Testing
         #expect(cluster.running.map { $0.expiresIn(spec.id) } == [1, 1, 1])
 
         cluster.world.weChat.rejection = nil
-        #expect(cluster.time { cluster.follower.expiresIn(spec.id) > 7000 } < 5)
+        #expect(cluster.time { cluster.follower.expiresIn(spec.id) > 3400 } < 5)
     }
 
     @Test func `forged calls can block a repair but not hide the dead token`() {

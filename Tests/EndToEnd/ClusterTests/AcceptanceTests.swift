@@ -49,6 +49,24 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a token works for its whole expires_in, through three renewals and a killed leader`() async throws {
+        try await withCluster {
+            $0.apps = apps
+            $0.balancers = [.haproxy]
+            $0.leaseTTL = .seconds(3)
+            $0.lifetime = .seconds(36)
+            $0.overlap = .seconds(12)
+        } do: { cluster in
+            async let rejectedCalls = apps.concurrentMap { try await runCachingProgram(for: $0.id, in: cluster) }
+
+            // Kill the leader between two renewals, because the repeat of an interrupted call is not a planned one.
+            try await cluster.token(of: classic, after: cluster.token(of: classic))
+            try await cluster.leader().kill()
+
+            #expect(try await rejectedCalls == [0, 0])
+        }
+    }
+
     @Test func `one report each is enough for many callers at followers, and they cause one fetch`() async throws {
         try await withCluster {
             $0.apps = apps
@@ -137,6 +155,33 @@ import WeChatSimulator
             #expect(try await cluster.front.get("/health").status == 200)
         }
     }
+}
+
+/// Acts as a program that caches each token for all of its `expires_in` and never reports one.
+///
+/// - Returns: How many of its calls WeChat has rejected by the time that it gets its fourth token.
+private func runCachingProgram(for app: String, in cluster: Cluster) async throws -> Int {
+    var tokens: Set<String> = []
+    var rejectedCalls = 0
+    try await eventually("the program has outlived three tokens of \(app)", within: .seconds(300)) {
+        let askedAt = ContinuousClock.now
+        let response = try await cluster.front.get("/token?appid=\(app)")
+        let token = try #require(response["access_token"])
+        let expiresIn = try #require(response["expires_in"].flatMap { Int($0) })
+        tokens.insert(token)
+        if tokens.count > 3 { return true }
+
+        let expiry = askedAt + .seconds(expiresIn)
+        while .now < expiry {
+            // This process may stall, so look at the clock again after the call.
+            if !cluster.wechat.isAlive(token), .now < expiry {
+                rejectedCalls += 1
+            }
+            try await Task.sleep(for: .milliseconds(100))
+        }
+        return false
+    }
+    return rejectedCalls
 }
 
 extension Cluster {

@@ -65,20 +65,38 @@ extension World {
         }
 
         switch command {
-        case .store(let store): expectNoSilentLoss(of: store.credentialID)
-        case .finish(let finish): expectNoSilentLoss(of: finish.credentialID)
-        case .tick, .release, .begin, .put: break
+        case .store(let store):
+            resumeCheckOfMarks(after: store)
+            expectNoSilentLoss(of: store.credentialID)
+        case .finish(let finish):
+            expectNoSilentLoss(of: finish.credentialID)
+        case .tick, .release, .begin, .put:
+            break
         }
         return outcome.reply
     }
 
     /// Checks that a classic record either holds WeChat's newest token or is marked as possibly outdated.
     func expectNoSilentLoss(of id: CredentialID) {
-        guard expects.marksOnLostTokens, let record = redis.master.records[id] else { return }
+        guard expects.marksOnLostTokens, expects.marksSuspendedSince[id] == nil else { return }
+        guard let record = redis.master.records[id] else { return }
         guard let stored = record.credential, stored.tokenType == .classic else { return }
 
         let isMarked = record.call != nil || record.isInDoubt
         expect(isMarked || stored.token == weChat.newest(id), "the record for \(id) hides a lost rotation")
+    }
+
+    /// Ends a suspension of `expectNoSilentLoss` if Redis has accepted a token that was issued after the fault.
+    private func resumeCheckOfMarks(after store: StoreCommand.Store) {
+        let id = store.credentialID
+        guard let faultTime = expects.marksSuspendedSince[id] else { return }
+
+        let token = store.credential.token
+        let isStored = redis.master.records[id]?.credential?.token == token
+        let issueTime = weChat.expiry(of: token) - weChat.lifetime
+        if isStored, issueTime > faultTime {
+            expects.marksSuspendedSince[id] = nil
+        }
     }
 
     private func receive(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {

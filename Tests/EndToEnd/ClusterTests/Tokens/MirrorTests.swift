@@ -1,4 +1,6 @@
+import Basics
 import CurlClient
+import FoundationEssentials
 import KeeperCore
 import TestSupport
 import Testing
@@ -17,6 +19,21 @@ import WeChatSimulator
             try await cluster.leader().kill()
             let secondToken = try await cluster.replaceToken(of: stable)
             try await waitForTicketHistoryAndMirror(of: secondToken, in: cluster)
+        }
+    }
+
+    @Test func `a classic token's published expiry allows for its renewal, but its keys outlast that`() async throws {
+        try await withCluster {
+            $0.nodes = 1
+            $0.apps = [LabApp(classic, .classic, settings: "publish: [wch]")]
+        } do: { cluster in
+            let redis = cluster.redis
+            try await eventually("the expiry is published") { try await redis.run("EXISTS", "WCH_expires_in") == "1" }
+
+            let expiry = try #require(Int(await redis.run("GET", "WCH_expires_in")))
+            let ttl = try #require(Int(await redis.run("TTL", "WCH_access_token")))
+            #expect((3200...3390).contains(expiry - Date.now.unixSeconds))
+            #expect(ttl > 7000)
         }
     }
 
