@@ -1,7 +1,7 @@
 import Basics
 import KeeperCore
 
-/// Checks that a cluster gets every token that one of its nodes can fetch.
+/// Checks that a cluster gets every token and ticket that one of its nodes can fetch.
 ///
 /// Each app's fetches fail at a random set of nodes, in ways that the health checks need not notice. So some apps need
 /// different nodes, and no node can fetch others.
@@ -16,6 +16,7 @@ struct FetchTrial {
 
     let world: World
     private let tokens: [CredentialSpec] = [.classic, .otherClassic, .stable, .wecom]
+    private let ticket = CredentialSpec.stableTicket
 
     init(seed: UInt64, without omittedRule: Rule?) {
         var random = SplitMix64(seed: seed)
@@ -23,7 +24,7 @@ struct FetchTrial {
         schedule.omittedRule = omittedRule
         world = World(
             seed: random.next(),
-            credentials: tokens,
+            credentials: tokens + [ticket],
             schedules: Array(repeating: schedule, count: random.pick([2, 3, 3, 3, 4])),
             lifetime: random.nextUnit() < 0.05 ? Self.shortLifetime : 7200
         )
@@ -46,11 +47,12 @@ struct FetchTrial {
         return world.nodes.map(\.failingFetches.count).reduce(0, +)
     }
 
-    /// No read fails while the tokens become due.
+    /// No read of a token fails while they become due, and the cluster keeps getting the ticket.
     private func expectRenewals() {
         let fetchable = tokens.filter { breakFetches(of: $0.id) < world.nodes.count }
         // WeCom issues no token before the old one has expired, which leaves no time to take turns.
         let renewable = fetchable.filter { $0 != .wecom }
+        let nodesWithoutTicket = breakFetches(of: ticket.id)
         let end = world.now + Self.shortLifetime
         while world.now < end, world.violation == nil {
             world.run(for: 1)
@@ -58,13 +60,17 @@ struct FetchTrial {
                 world.expect(world.nodes.allSatisfy { $0.serves(token.id) }, "\(token.id) expired unnecessarily")
             }
         }
+
+        if nodesWithoutTicket < world.nodes.count, fetchable.contains(.stable) {
+            world.awaitService(of: [ticket.id], by: world.nodes, within: timeLimit(failingNodes: nodesWithoutTicket))
+        }
     }
 
     /// Revokes the tokens one after another, and reports each of them once.
     private func expectRepairs() {
         world.redis.isOffline = world.chance(0.2)
         var remaining = tokens.filter { !world.redis.isOffline || $0.tokenType != .classic }
-        // Unless they lead to a repair, failed checks move the lease only once in ten minutes.
+        // Unless they lead to a repair, failed checks move the lease only once a minute.
         let uncheckable = world.pick(tokens)
 
         while !remaining.isEmpty {
@@ -83,13 +89,11 @@ struct FetchTrial {
 
             // Without Redis, the other nodes get the new token only with their next routine check.
             let nodes = world.redis.isOffline ? [reporter] : world.nodes
-            world.awaitService(
-                of: [token.id],
-                by: nodes,
-                within: Self.fetchTime + Self.turnLimit * Double(failingCount)
-            )
+            world.awaitService(of: [token.id], by: nodes, within: timeLimit(failingNodes: failingCount))
         }
     }
+
+    private func timeLimit(failingNodes: Int) -> Double { Self.fetchTime + Self.turnLimit * Double(failingNodes) }
 
     private func revoke(_ id: CredentialID, reportingAt node: SimulatedNode) {
         guard let token = node.read(id)?.credential.fingerprint else {

@@ -20,6 +20,31 @@ import Testing
         #expect(cluster.takeovers == 1)
     }
 
+    @Test(arguments: CallOutcome.failures)
+    func `a follower renews a ticket that the leader cannot, before it expires`(failure: CallOutcome) {
+        let cluster = SimulatedCluster([.stable, .stableTicket])
+        cluster.leader.failingFetches[.stableTicket] = failure
+
+        var failedReads = 0
+        cluster.run(for: 900, every: 1) { failedReads += cluster.running.count { !$0.serves(.stableTicket) } }
+        #expect(failedReads == 0)
+        #expect(cluster.takeovers == 1)
+    }
+
+    @Test func `a harmless report that no node could check delays a later repair by less than a minute`() {
+        let cluster = SimulatedCluster([.stable])
+        for node in cluster.running {
+            node.failingChecks[.stable] = Rejection(errcode: -1, .backOff).failure
+            cluster.world.after(5) { node.failingChecks = [:] }
+        }
+        _ = cluster.reportCurrentToken(.stable)
+        cluster.run(for: 15)
+
+        cluster.leader.failingChecks[.stable] = .errorPage
+        cluster.leader.failingFetches[.stable] = .unknown(.errorPage)
+        #expect(cluster.timeToRepair(.stable) < 60)
+    }
+
     @Test func `the lease moves if only the leader loses an app's own server`() {
         let cluster = SimulatedCluster([.stable])
         var app = AppSpec(id: CredentialID.stable.app, secret: Secret(""), tokenType: .stable)
@@ -133,7 +158,41 @@ import Testing
         #expect(failedReads == 0)
     }
 
-    @Test func `one node raises the alarm throughout, and says who has tried`() {
+    @Test(arguments: [1, 20])
+    func `tickets that no node can fetch rarely move the lease`(count: Int) {
+        let tokens = (1...count).map { CredentialSpec.token(of: "wx\($0)", .stable) }
+        let tickets = tokens.map { $0.withTicket(.jsapi) }
+        let cluster = SimulatedCluster(tokens + tickets, settles: false)
+        cluster.breakEverywhere(tickets, with: .unknown(.errorPage))
+
+        cluster.run(for: 3600)
+        #expect(cluster.takeovers - 1 <= 10)
+        if isLongRun {
+            cluster.run(for: 23 * 3600)
+            #expect(cluster.takeovers - 1 <= 20)
+        }
+    }
+
+    @Test(arguments: [40001, 45009, 48001])
+    func `a ticket error that every node would get does not move the lease`(errcode: Int) {
+        let cluster = SimulatedCluster([.stable, .stableTicket])
+        cluster.breakEverywhere([.stableTicket], with: .rejected(Rejection(errcode: errcode, .slowly)))
+
+        cluster.run(for: 900)
+        #expect(cluster.takeovers == 0)
+    }
+
+    @Test func `a ticket does not move the lease once its token has expired`() {
+        let cluster = SimulatedCluster([.stable, .stableTicket])
+        cluster.breakEverywhere([.stable], with: .rejected(Rejection(errcode: 45009, .slowly)))
+        cluster.run(for: 7300)
+        cluster.leader.failingFetches[.stableTicket] = .unknown(.errorPage)
+
+        cluster.run(for: 900)
+        #expect(cluster.takeovers == 0)
+    }
+
+    @Test func `one node raises the alarm throughout, and says who has tried and who failed last`() {
         let cluster = SimulatedCluster([.stable])
         let first = cluster.leader
         cluster.breakEverywhere([.stable], with: .unknown(.errorPage))
@@ -143,6 +202,7 @@ import Testing
         let alarm = first.snapshot.alarms(at: first.now).first { $0.kind == .noToken }
         #expect(!first.isLeader)
         #expect(alarm?.failure?.triedBy.count == 3)
+        #expect(alarm?.failure?.node == cluster.leader.name)
         #expect(cluster.alarms.count { $0 == .noToken } == 1)
     }
 
@@ -157,13 +217,13 @@ import Testing
         #expect(cluster.takeovers <= 45)
     }
 
-    @Test func `reports that no node can check move the lease around once in ten minutes`() {
+    @Test func `reports that no node can check move the lease around once a minute`() {
         let cluster = SimulatedCluster()
         for node in cluster.running {
             node.failingChecks[.classic] = .errorPage
         }
-        cluster.run(for: 590, every: 1) { cluster.revokeAndReport(.classic) }
-        #expect(cluster.takeovers == 3)
+        cluster.run(for: 110, every: 1) { cluster.revokeAndReport(.classic) }
+        #expect(cluster.takeovers == 6)
     }
 
     @Test func `a node that lacks the app gets no turn`() {
@@ -198,12 +258,11 @@ import Testing
         #expect(cluster.probes < 40)
     }
 
-    @Test func `quotas, tickets and routine checks do not move the lease`() {
-        let cluster = SimulatedCluster([.classic, .stable, .stableTicket])
+    @Test func `quotas and routine checks do not move the lease`() {
+        let cluster = SimulatedCluster([.classic, .stable])
         cluster.leader.failingFetches = [
             .classic: .rejected(Rejection(errcode: 45009, .slowly)),
             .stable: .unknown(.errorPage),
-            .stableTicket: .unknown(.errorPage),
         ]
         cluster.revokeAndReport(.classic)
 

@@ -57,6 +57,12 @@ import Testing
 
     @Test func `the record format is stable`() throws {
         try expectRoundTrip(of: Record.self, record(failure: Self.failure))
+
+        let withNode = """
+            {"contact": "failed", "isCheck": false, "isTokenDead": false, "node": "b", "reason": {"noResponse": {}},
+             "triedBy": ["a", "b"]}
+            """
+        try expectRoundTrip(of: Record.self, record(failure: withNode))
     }
 
     @Test(arguments: [

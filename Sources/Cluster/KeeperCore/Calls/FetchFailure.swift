@@ -55,6 +55,10 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
     package var isCheck = false
     /// The nodes that have failed to fetch this token since it was last fetched, in the order of their turns.
     package var triedBy: [NodeName] = []
+    /// The node whose fetch failed in this way, if known.
+    ///
+    /// The others in `triedBy` may have failed for other reasons.
+    package var node: NodeName?
 
     package init(_ reason: Reason, contact: Contact = .untried) {
         self.reason = reason

@@ -4,7 +4,7 @@
 struct CredentialPool {
     /// The configured credentials, sorted.
     private(set) var ids: [CredentialID] = []
-    /// The tokens that this node has given up on, if it leads.
+    /// The credentials that this node has given up on, if it leads.
     private(set) var turnFailures: [CredentialID: Turns.Failure] = [:]
 
     private var entries: [CredentialID: Entry] = [:]
@@ -228,8 +228,8 @@ struct CredentialPool {
 
         let entry = entries.values[index]
         setTimers(for: entry, context)
+        recordTurn(of: entry.keeper, &context)
         if !id.isTicket {
-            recordTurn(of: entry.keeper, &context)
             forward(entry.keeper.tokenForTickets, toTicketsOf: id.app, &context)
         }
     }
@@ -238,12 +238,19 @@ struct CredentialPool {
         if keeper.current?.cause.isRepair == true {
             context.turns.recordRepair(at: keeper.adoptedAt)
         }
-        turnFailures[keeper.id] = context.situation.isLeader ? keeper.turnFailure(context) : nil
-        if keeper.delaysHandover(context) {
+        let takesTurns = context.situation.isLeader && !isTicketWithoutUsableToken(keeper.id, at: context.now)
+        turnFailures[keeper.id] = takesTurns ? keeper.turnFailure(context) : nil
+        if takesTurns, keeper.delaysHandover(context) {
             delayingHandover.insert(keeper.id)
         } else {
             delayingHandover.remove(keeper.id)
         }
+    }
+
+    /// No node can fetch such a ticket, so only its token's failure should move the lease.
+    private func isTicketWithoutUsableToken(_ id: CredentialID, at now: Instant) -> Bool {
+        guard let parent = id.parent else { return false }
+        return self[parent]?.usableCredential(at: now) == nil
     }
 
     private mutating func setTimers(for entry: Entry, _ context: NodeContext) {

@@ -1,11 +1,19 @@
 extension CredentialKeeper {
-    /// Whether this is a token that is missing, due, dead or in doubt.
+    /// Whether the credential is missing, due, dead or in doubt.
     ///
-    /// Tickets never move the lease.
+    /// A ticket of unknown age is always due, so a ticket counts only after a failed fetch.
     func isNeeded(_ context: NodeContext) -> Bool {
-        guard !id.isTicket else { return false }
+        if id.isTicket, !mayTicketSucceedElsewhere { return false }
         guard let trusted = trustedCredential(at: context.now), trusted.matches(spec) else { return true }
         return isProvisional || context.now >= context.schedule.dueTime(of: trusted, jitter: jitter)
+    }
+
+    /// Whether the ticket's last fetch failed, in a way that another node's might not.
+    private var mayTicketSucceedElsewhere: Bool {
+        guard let failure = retry.lastFailure, failure.mayBeLocal, !lacksParentToken else { return false }
+        // Every node sends the same token, which has the same permissions everywhere.
+        let kind = failure.weChatError?.kind
+        return kind != .tokenRejected && kind != .apiForbidden
     }
 
     /// Why another node should try, or nil if this one has not given up.
@@ -16,11 +24,10 @@ extension CredentialKeeper {
         return watch.hasUncheckedReport ? .check : nil
     }
 
-    /// Whether the leader should do something for this token before it hands over.
+    /// Whether the leader should do something for this credential before it hands over.
     ///
-    /// Its peers assume that it has tried every needed or reported token, and learn from the record that one is dead.
+    /// Its peers assume that it has tried every needed or reported one, and learn from the record that a token is dead.
     func delaysHandover(_ context: NodeContext) -> Bool {
-        guard context.situation.isLeader else { return false }
         let awaitsCheck = isReported && !watch.hasUncheckedReport && usableCredential(at: context.now) != nil
         if awaitsCheck { return true }
 

@@ -1,4 +1,4 @@
-/// Decides when a leader that cannot get a token lets another node try.
+/// Decides when a leader that cannot get a token or ticket lets another node try.
 ///
 /// The cause does not matter, because no health check notices them all: a proxy's error page, an outdated AppSecret,
 /// one unreachable host. The leader hands the lease to a peer that has not led since the failure began. Once every peer
@@ -25,8 +25,8 @@ struct Turns {
     private static let minPause = Duration.seconds(60)
     /// A peer's pause is this many times the age that the failure had at its last turn.
     private static let pauseFactor = 3
-    /// Failed checks give each peer one turn in this period, so that a client cannot keep the lease moving.
-    private static let checkPeriod = Duration.seconds(600)
+    /// Failed checks give each peer one turn in this period, which limits how often a client can move the lease.
+    private static let checkPeriod = Duration.seconds(60)
     /// After this many handovers in a row with ever more failing tokens, WeChat is probably down for all nodes.
     private static let outageStreak = 5
 

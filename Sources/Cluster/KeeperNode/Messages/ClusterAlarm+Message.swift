@@ -113,17 +113,18 @@ extension ClusterAlarm {
 }
 
 extension FetchFailure {
-    /// The message, which also names the nodes that have tried if there are several.
+    /// The message, which also says who has tried and whose error this is, if several nodes have.
     fileprivate var messageWithTurns: Message {
         guard triedBy.count > 1 else { return message }
         let stepDown = Localized(
             en: "if you fix only one node, run `wxkeeper step-down` until it leads",
             zh: "如果只修复了一个节点，请反复执行 `wxkeeper step-down`，直到该节点成为 leader"
         )
+        let tried = triedBy.sorted()
         var extended = message
         extended.summary = Localized(
-            en: "\(message) (nodes \(list: triedBy.sorted()) have tried)",
-            zh: "\(message)（节点 \(list: triedBy.sorted()) 均已尝试）"
+            en: "\(message) (\(optional: node, prefix: "on node ", suffix: "; ")nodes \(list: tried) have tried)",
+            zh: "\(message)（\(optional: node, prefix: "这是节点 ", suffix: " 的报错；")节点 \(list: tried) 均已尝试）"
         )
         extended.advice = message.advice?.followed(by: stepDown) ?? stepDown
         return extended

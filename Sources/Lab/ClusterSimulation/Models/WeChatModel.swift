@@ -144,7 +144,7 @@ extension World {
 
 extension Rejection {
     init(errcode: Int, _ reaction: Reaction) {
-        let kinds: [Int: WeChatError.Kind] = [40001: .tokenRejected, 45009: .quotaExhausted]
+        let kinds: [Int: WeChatError.Kind] = [40001: .tokenRejected, 45009: .quotaExhausted, 48001: .apiForbidden]
         let error = WeChatError(kinds[errcode] ?? .other, errcode: errcode)
         self.init(failure: FetchFailure(rejectedWith: error), reaction: reaction)
     }

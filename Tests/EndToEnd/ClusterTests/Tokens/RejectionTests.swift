@@ -44,6 +44,7 @@ import WeChatSimulator
             try await cluster.startNodes()
             try await eventually(cluster.front, shows: "40164", at: "/token?appid=\(stable)")
             try await cluster.waitUntilAllNodesShow("nodes a, b, c have tried")
+            try await cluster.waitUntilAllNodesShow("(on node ")
 
             cluster.wechat.put(SimulatedApp(id: stable, secret: cluster.plan.apps[0].secret))
             try await expectRecovery(in: cluster) {

@@ -102,6 +102,7 @@ struct Retry {
         let wasNeeded = !cause.isOptional || turn != .untried
 
         var failure = failure
+        failure.node = context.name
         failure.triedBy = lastFailure?.triedBy.filter { context.view[$0] != nil } ?? []
         if wasNeeded, failure.mayBeLocal {
             failingSince = failingSince ?? context.now
