@@ -1,7 +1,8 @@
 #!/usr/bin/env -S python3 -u
-"""A WeChat with TLS behind a bad link: lossy_wechat.py PORT CERTIFICATE KEY slow|lost-syn|cut
+"""A WeChat with TLS behind a bad link: lossy_wechat.py PORT CERTIFICATE KEY slow|very-slow|lost-syn|cut
 
 slow        Every handshake takes 1.1 seconds.
+very-slow   Every handshake takes 5.5 seconds.
 lost-syn    Serves only connections whose first SYN it has dropped.
 cut         Drops the first request's packets for five seconds, and prints whether it arrives after all.
 """
@@ -97,5 +98,6 @@ if mode == "cut":
 elif mode == "lost-syn":
     serve_after_lost_syn()
 else:
+    delay = {"slow": 1.1, "very-slow": 5.5}[mode]
     while True:
-        threading.Thread(target=respond, args=[server.accept()[0], 1.1]).start()
+        threading.Thread(target=respond, args=[server.accept()[0], delay]).start()

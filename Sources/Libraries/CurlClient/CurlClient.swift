@@ -16,6 +16,8 @@ package actor CurlClient {
 
     /// How long a client with keep-alive connections caches the addresses of a host.
     private static let addressLifetime = Duration.seconds(10)
+    /// Keeps a long connect timeout from slowing down every request while DNS is unavailable.
+    private static let maxWaitForFreshAddresses = Duration.milliseconds(750)
 
     private let thread: CurlThread
     private let hostNames: HostNames
@@ -134,11 +136,11 @@ package actor CurlClient {
         }
         knownHosts[host]?.expiry = .now + Self.addressLifetime
 
-        // Fall back to the cached result halfway through the timeout. If nothing is cached, keep waiting.
-        let halfTimeout = request.connectTimeout / 2
-        var response = (try? await lookUp(host, within: min(halfTimeout, deadline - .now))) ?? []
+        // If DNS is slow, fall back to the cached result. If nothing is cached, keep waiting.
+        let firstWait = min(request.connectTimeout / 2, Self.maxWaitForFreshAddresses)
+        var response = (try? await lookUp(host, within: min(firstWait, deadline - .now))) ?? []
         if response.isEmpty {
-            response = try await lookUp(host, within: min(halfTimeout, deadline - .now))
+            response = try await lookUp(host, within: min(request.connectTimeout - firstWait, deadline - .now))
         }
 
         // libcurl does not accept an IPv6 address with a zone.

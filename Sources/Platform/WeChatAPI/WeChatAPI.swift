@@ -31,10 +31,8 @@ package struct WeChatAPI: Sendable {
     /// credential or a clear rejection is `unknown`.
     package func fetch(_ app: App, _ kind: CallKind, before deadline: ContinuousClock.Instant) async -> CallOutcome {
         do {
-            let response = try await send(for: app, before: deadline) { server in
-                var request = Self.request(for: kind, of: app, at: server)
-                request.limitsRetransmissions = kind.rotates
-                return request
+            let response = try await send(for: app, before: deadline, rotates: kind.rotates) { server in
+                Self.request(for: kind, of: app, at: server)
             }
             return Self.outcome(of: kind, for: app, in: response)
         } catch {
@@ -144,13 +142,19 @@ package struct WeChatAPI: Sendable {
     private func send(
         for app: App,
         before deadline: ContinuousClock.Instant,
+        rotates: Bool = false,
         accepts4xx: Bool = false,
         _ makeRequest: (HTTPURL) -> CurlRequest
     ) async throws(CurlError) -> CurlResponse {
         let destination = WeChatRoute.Destination(of: app)
-        let result = try await route.call(to: destination, before: deadline, accepts4xx: accepts4xx, make: makeRequest)
-        {
-            request throws(CurlError) in
+        let result = try await route.call(to: destination, before: deadline, accepts4xx: accepts4xx) { server in
+            var request = makeRequest(server)
+            request.limitsRetransmissions = rotates
+            // A rotating call that is sent at the last moment would replace the token, and then lose the new one.
+            let timeLeft = (deadline - .now).atLeastZero
+            request.connectTimeout = rotates ? WeChatRoute.connectShare(of: timeLeft) : timeLeft
+            return request
+        } send: { request throws(CurlError) in
             let stream = try await client.open(request, before: deadline)
             return (try await stream.readAll(limit: Self.maxResponseBytes), stream)
         }

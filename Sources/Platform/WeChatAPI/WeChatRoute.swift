@@ -67,6 +67,8 @@ package final class WeChatRoute: Sendable {
     /// The request reaches WeChat at most once, because the next domain is tried only if no byte has been sent. If a
     /// domain does not respond or returns an error page, later calls start with the next one. Set `accepts4xx` if the
     /// request itself may be wrong, as a caller's may. A status below 500 then does not count against the domain.
+    ///
+    /// Connecting is limited by the request's `connectTimeout`, and also by `connectShare` while another domain remains.
     package func call(
         to destination: Destination,
         before deadline: ContinuousClock.Instant,
@@ -78,7 +80,10 @@ package final class WeChatRoute: Sendable {
         while true {
             let server = untried.removeFirst()
             var request = make(server)
-            prepare(&request, for: server, of: destination, before: deadline)
+            prepare(&request, for: server, of: destination)
+            if !untried.isEmpty {
+                request.connectTimeout = min(request.connectTimeout, Self.connectShare(of: deadline - .now))
+            }
 
             do {
                 let (response, stream) = try await send(request)
@@ -100,6 +105,9 @@ package final class WeChatRoute: Sendable {
         }
     }
 
+    /// How long connecting may take if time must be left for another domain, or for the response.
+    static func connectShare(of timeLeft: Duration) -> Duration { max(timeLeft / 3, minConnectTimeout) }
+
     /// Returns one or more base URLs, in order of preference.
     ///
     /// An app with a custom server never falls back to WeChat's.
@@ -116,13 +124,8 @@ package final class WeChatRoute: Sendable {
         }
     }
 
-    /// Applies the route's settings to a request: the trusted certificates, the proxy and the connect timeout.
-    private func prepare(
-        _ request: inout CurlRequest,
-        for server: HTTPURL,
-        of destination: Destination,
-        before deadline: ContinuousClock.Instant
-    ) {
+    /// Applies the route's settings to a request: the trusted certificates and the proxy.
+    private func prepare(_ request: inout CurlRequest, for server: HTTPURL, of destination: Destination) {
         request.caFile = caFile
 
         if case .own = destination, server.address.isPrivate {
@@ -131,10 +134,6 @@ package final class WeChatRoute: Sendable {
         } else {
             request.proxy = proxy
         }
-
-        // Leave time for the response and for other domains.
-        let timeToConnect = max((deadline - .now) / 3, Self.minConnectTimeout)
-        request.connectTimeout = min(request.connectTimeout, timeToConnect)
 
         if server.address.isLoopback {
             request.headers["X-Wxkeeper-Node"] = node?.rawValue

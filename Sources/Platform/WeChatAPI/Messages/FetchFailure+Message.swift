@@ -86,8 +86,14 @@ extension FetchFailure {
                     zh: "连不上微信\(optional: detail, prefix: "（curl 报错：", suffix: "）")"
                 ),
                 advice: Localized(
-                    en: "check DNS and the firewall on each node, and wechat.proxy if it is set",
-                    zh: "请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理"
+                    en: """
+                        check DNS and the firewall on each node, and wechat.proxy if it is set. If token fetches time \
+                        out, raise wechat.timeout or set wechat.fallback-urls
+                        """,
+                    zh: """
+                        请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理。\
+                        如果是获取 token 超时，可以调大 wechat.timeout，或配置容灾域名 wechat.fallback-urls
+                        """
                 )
             )
         case .tlsFailed(let detail):
@@ -112,8 +118,8 @@ extension FetchFailure {
                     zh: "请求已发出，但微信没有响应\(optional: detail, prefix: "（curl 报错：", suffix: "）")"
                 ),
                 advice: Localized(
-                    en: "if this keeps happening, check the network or raise wechat.timeout",
-                    zh: "如果反复出现，请检查网络或调大 wechat.timeout"
+                    en: "if this keeps happening, check the network, raise wechat.timeout or set wechat.fallback-urls",
+                    zh: "如果反复出现，请检查网络、调大 wechat.timeout，或配置容灾域名 wechat.fallback-urls"
                 )
             )
         case .lateAnnouncement:

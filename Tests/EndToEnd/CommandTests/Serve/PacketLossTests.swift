@@ -6,6 +6,7 @@ import Testing
     /// The modes of `lossy_wechat.py`.
     enum Link: String {
         case slow
+        case verySlow = "very-slow"
         case lostSYN = "lost-syn"
         case cut
     }
@@ -39,8 +40,23 @@ import Testing
         }
     }
 
+    @Test func `a fetch that replaces nothing may spend its whole timeout on connecting`() async throws {
+        try await withNode(behind: .verySlow, api: "stable", timeout: "9s") { machine, _, _ in
+            try await machine.waitUntil("wxkeeper token", prints: "slow-token")
+        }
+    }
+
+    @Test func `a rotating call keeps time for its response, and its error names the settings`() async throws {
+        try await withNode(behind: .verySlow, timeout: "9s") { _, node, _ in
+            try await node.waitFor("raise wechat.timeout or set wechat.fallback-urls")
+            #expect(node.output.contains("cannot reach WeChat"))
+        }
+    }
+
     private func withNode(
         behind link: Link,
+        api: String = "classic",
+        timeout: String = "3s",
         body: (Machine, _ node: ChildProcess, _ wechat: ChildProcess) async throws -> Void
     ) async throws {
         try await Machine.with { machine in
@@ -50,7 +66,7 @@ import Testing
             let wechat = try await machine.sandbox.start(TestProgram.path("lossy_wechat.py"), arguments)
             try await wechat.waitFor("listening")
 
-            try machine.configure(app: "api: classic", "wechat: { ca: '\(tls.path)' }")
+            try machine.configure(app: "api: \(api)", "wechat: { ca: '\(tls.path)', timeout: \(timeout) }")
             let node = try await machine.start(
                 "WXKEEPER_WECHAT_BASE_URL=https://127.0.0.1:\(port) wxkeeper serve --config a.yaml"
             )
