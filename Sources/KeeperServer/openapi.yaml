@@ -907,7 +907,7 @@ components:
             properties:
               appid: { type: string }
               access_token: { type: string }
-              expires_in: { type: integer, description: The actual remaining lifetime in seconds. }
+              expires_in: { type: integer, description: How many seconds the token works despite planned renewals. }
               stale: { type: boolean, description: The node cannot confirm that it is up to date. }
               refreshed: { type: boolean, description: Whether the reported token was replaced just now. }
               still_valid: { type: boolean, description: WeChat still accepts the reported token. }

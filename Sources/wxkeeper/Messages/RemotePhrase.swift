@@ -64,7 +64,7 @@ package enum RemotePhrase {
     package static let sameToken = Localized(en: "WeChat returned the same token", zh: "微信返回的仍是原来的 token")
 
     package static func refreshResult(_ outcome: Localized, secondsLeft: Int) -> Localized {
-        Localized(en: "\(outcome). It expires in \(secondsLeft) s.", zh: "\(outcome)，\(secondsLeft) 秒后过期。")
+        Localized(en: "\(outcome). Programs may use it for \(secondsLeft) s.", zh: "\(outcome)，\(secondsLeft) 秒内可用。")
     }
 
     package static func tookOver(node: String, milliseconds: Int) -> Localized {

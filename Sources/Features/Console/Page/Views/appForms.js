@@ -199,7 +199,7 @@ function showRefresh(app, submitLabel) {
     const title = result.refreshed
       ? t("Token refreshed", "token 已刷新")
       : t("WeChat returned the same token", "微信返回的仍是原来的 token");
-    showOutcome(title, t(`It is valid for ${left}.`, `有效期还剩 ${left}。`));
+    showOutcome(title, t(`Programs may use it for ${left}.`, `${left}内可用。`));
   }
   showForm({
     title: t(`Fetch a new token for ${appLabel(app)}?`, `为 ${appLabel(app)} 重新获取 token？`),
