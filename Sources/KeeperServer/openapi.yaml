@@ -1188,16 +1188,17 @@ components:
       description: >-
         A subscriber keeps its keys and the query of its URL if `id` and `url` or `client` are sent as they were
         returned, and both `token` and `aes-key` are omitted. An item with neither `url` nor `client` is a merge patch
-        for the existing subscriber with that `id`.
+        for the existing subscriber with that `id`. An app's settings show a query and a subscriber's own keys as
+        `<redacted>`. Sending that back keeps the stored value, and is an error if there is none.
       required: [id]
       properties:
         id: { type: string }
-        url: { type: string, description: Responses omit the query string. }
+        url: { type: string }
         client: { type: string }
         replies: { enum: [true, false, "true", "false", only] }
         types: { type: array, items: { type: string } }
-        token: { type: [string, "null"], writeOnly: true }
-        aes-key: { type: [string, "null"], writeOnly: true }
+        token: { type: [string, "null"] }
+        aes-key: { type: [string, "null"] }
         mode: { enum: [safe, plain] }
     Backlog:
       allOf: [$ref: "#/components/schemas/Subscriber"]

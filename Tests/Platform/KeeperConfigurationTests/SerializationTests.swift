@@ -94,7 +94,7 @@ import Testing
         #expect(text(stored.patched(asClient: "shop", with: shown)) == text(stored))
     }
 
-    @Test(arguments: ["http://10.0.0.1/wx", "http://10.0.0.1/wx?k=SECRET"])
+    @Test(arguments: ["http://10.0.0.1/wx", "http://10.0.0.1/wx?<redacted>", "http://10.0.0.1/wx?k=SECRET"])
     func `an edited subscriber keeps its secrets`(url: String) throws {
         let subscriber = try subscriber(after: #"{"id": "a", "url": "\#(url)", "client": null, "types": ["image"]}"#)
 
@@ -125,6 +125,27 @@ import Testing
         expected.types = []
 
         #expect(try subscriber(after: #"{"id": "a", "token": "another", "types": null}"#) == expected)
+    }
+
+    @Test func `a redacted secret is kept while another one changes`() throws {
+        let edit = #"{"id": "a", "url": "http://10.0.0.1/wx?<redacted>", "token": "new", "aes-key": "<redacted>"}"#
+        var expected = try subscriber(after: #""a""#)
+        expected.token = Secret("new")
+
+        #expect(try subscriber(after: edit) == expected)
+    }
+
+    @Test(arguments: ["url", "token", "aes-key"])
+    func `a subscriber's redacted secret is rejected if none is stored`(key: String) throws {
+        let path = ["callback", "subscribers"]
+        let complete = try json(Self.apps[0])
+        let shown = try #require(complete.app(id: appid)).settings(withSecrets: false)
+        var subscriber = try #require(complete[at: path]?.items?.first).members
+        subscriber[key] = shown[at: path]?.items?.first?.members[key]
+        var body = complete
+        body[at: path] = .list([.mapping(subscriber)])
+
+        #expect(JSONValue.mapping([:]).patched(asApp: appid, with: body).app(id: appid) == nil)
     }
 
     private func subscriber(after edit: String) throws -> Subscriber {

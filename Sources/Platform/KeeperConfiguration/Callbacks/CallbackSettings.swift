@@ -23,7 +23,7 @@ extension CallbackSettings {
     func settings(withSecrets: Bool) -> JSONValue {
         var settings: [String: JSONValue] = [:]
         settings["mode"] = .text(aesKey == nil ? "plain" : "safe")
-        settings["subscribers"] = .list(subscribers.map { $0.settings(withSecrets: withSecrets) })
+        settings["subscribers"] = .list(subscribers.map { $0.settings(in: self, withSecrets: withSecrets) })
         if withSecrets {
             settings["token"] = .text(token.reveal())
             settings["aes-key"] = aesKey.map { .text($0.reveal()) }

@@ -8,4 +8,9 @@ extension ProblemText {
             """,
         zh: "明文模式的签名不校验消息内容，截获一次推送就能伪造消息；建议在微信后台改用安全模式，并配置 aes-key"
     )
+
+    static let redactedSecret = ProblemText(
+        en: "replace <redacted> with the real value, because none is stored for this subscriber and destination",
+        zh: "请把 <redacted> 换成真实的值：这是新的订阅方或接收地址，没有可以沿用的旧值"
+    )
 }

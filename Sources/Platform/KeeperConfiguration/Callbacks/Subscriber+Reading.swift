@@ -39,6 +39,13 @@ extension Subscriber {
         if let url, !section.reader.allowsSubscriber(id, url) {
             section.key("url").reject(allowed: .addressInSubscriberNetworks)
         }
+        // A redacted `aes-key` has already been rejected for its length.
+        if url?.query?.contains(Self.redacted) == true {
+            section.key("url").reject(.redactedSecret)
+        }
+        if token == Secret(Self.redacted) {
+            section.key("token").reject(.redactedSecret)
+        }
         self.mode = mode
         types = section.key("types").list(mayBeEmpty: false).compactMap { $0.name() }
         replies = section.key("replies").choice(of: Replies.allCases) ?? .never

@@ -1,6 +1,13 @@
 import Basics
 
 extension Subscriber {
+    /// Shown in place of a secret, so that a copy of the settings cannot lose it unnoticed.
+    static let redacted = "<redacted>"
+
+    static func redactingQuery(of url: HTTPURL) -> String {
+        url.query == nil ? url.description : "\(url)?\(redacted)"
+    }
+
     /// Fills in missing subscriber secrets in a patch from the app's stored settings.
     ///
     /// A patch replaces the whole list, but the caller cannot read the subscribers' secrets to send them again. So an
@@ -21,29 +28,29 @@ extension Subscriber {
         patch[at: path] = .list(completed)
     }
 
-    /// Restores the keys and the URL's query, unless the subscriber specifies a key or has a new destination.
+    /// Restores the secrets that are `redacted`, and also those that are omitted unless the subscriber sets a key.
     ///
-    /// If secrets followed a subscriber to a new destination, an admin could redirect them to their own server.
+    /// Nothing is restored for a new destination, or an admin could redirect the secrets to their own server.
     private static func restoringSecrets(
         in settings: [String: JSONValue],
         from previous: [String: JSONValue]
     ) -> [String: JSONValue] {
-        let url = settings["url"] ?? .null
-        let client = settings["client"] ?? .null
-        let storedURL = previous["url"] ?? .null
-        let storedClient = previous["client"] ?? .null
-        let shownURL = storedURL.string.flatMap { try? JSONValue.text(HTTPURL($0).description) }
+        let url = settings["url"]?.string
+        let storedURL = previous["url"]?.string.flatMap { try? HTTPURL($0) }
+        let isURLAsShown = url == storedURL.map(redactingQuery)
+        let hasSameURL = isURLAsShown || url == previous["url"]?.string || url == storedURL?.description
+        guard hasSameURL, settings["client"]?.string == previous["client"]?.string else { return settings }
 
-        let hasSameDestination = (url == storedURL || url == shownURL) && client == storedClient
-        let specifiesKey = settings["token"] != nil || settings["aes-key"] != nil
-        guard hasSameDestination, !specifiesKey else { return settings }
+        let sentKeys = ["token", "aes-key"].filter { settings[$0] != nil }
+        let redactedKeys = sentKeys.filter { settings[$0] == .text(redacted) }
+        let setsKey = sentKeys != redactedKeys
+        let usedKeys = settings["mode"] == .text("plain") ? ["token"] : ["token", "aes-key"]
 
-        var restored = settings
-        restored["url"] = previous["url"]
-        restored["token"] = previous["token"]
-        if settings["mode"] != .text("plain") {
-            restored["aes-key"] = previous["aes-key"]
+        var names = setsKey ? redactedKeys : usedKeys
+        if isURLAsShown || !setsKey {
+            names.append("url")
         }
-        return restored
+        let secrets = previous.filter { names.contains($0.key) }
+        return settings.merging(secrets) { _, stored in stored }
     }
 }

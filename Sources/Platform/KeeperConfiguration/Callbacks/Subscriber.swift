@@ -113,11 +113,11 @@ package struct Subscriber: Equatable, Sendable {
 extension Subscriber {
     /// Returns this subscriber's entry in `callback.subscribers`.
     ///
-    /// The URL's query is treated as a secret.
-    func settings(withSecrets: Bool) -> JSONValue {
+    /// Without secrets, `redacted` stands for the URL's query and for any key that differs from the one in `callback`.
+    func settings(in callback: CallbackSettings, withSecrets: Bool) -> JSONValue {
         var settings: [String: JSONValue] = [:]
         settings["id"] = .text(id.name)
-        settings["url"] = url.map { .text(withSecrets ? $0.text : $0.description) }
+        settings["url"] = url.map { .text(withSecrets ? $0.text : Self.redactingQuery(of: $0)) }
         settings["client"] = client.map(JSONValue.text)
         settings["replies"] = .text(replies.rawValue)
         settings["types"] = JSONValue(nonEmpty: types)
@@ -125,6 +125,10 @@ extension Subscriber {
         if withSecrets {
             settings["token"] = .text(token.reveal())
             settings["aes-key"] = aesKey.map { .text($0.reveal()) }
+        } else {
+            let hasOwnAESKey = aesKey != nil && aesKey != callback.aesKey
+            settings["token"] = token != callback.token ? .text(Self.redacted) : nil
+            settings["aes-key"] = hasOwnAESKey ? .text(Self.redacted) : nil
         }
         return .mapping(settings)
     }

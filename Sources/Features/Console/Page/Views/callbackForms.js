@@ -138,7 +138,9 @@ function showEditSubscriber(app, subscriber) {
     }
     // Without a destination, the node merges the settings into the stored subscriber, which keeps its secrets.
     const patch = { id, ...subscriberSettings(values) };
-    const settings = hasMoved(subscriber, values) ? withoutNulls({ ...patch, ...destination(values) }) : patch;
+    // Sending `token`, even as null, keeps the node from restoring a query that the user has deleted.
+    const replacement = { token: null, ...withoutNulls({ ...patch, ...destination(values) }) };
+    const settings = hasMoved(subscriber, values) ? replacement : patch;
     return putSubscriber(app, app.callback.subscribers.indexOf(subscriber), settings, t(`Saved ${id}`, `已保存 ${id}`));
   }
   showForm({
@@ -152,7 +154,7 @@ function showEditSubscriber(app, subscriber) {
 
 function subscriberFields({ id, url, client, replies, types, mode }) {
   const deliveries = [["url", t("Push to a URL", "推送到 URL")], ["client", t("Pull", "主动拉取")]];
-  const urlHint = t("A query string is saved but never shown.", "查询参数会保存，但不会显示。");
+  const urlHint = t("A query string is saved, and then shown as <redacted>.", "查询参数保存后显示为 <redacted>。");
   const clientHint = t("It needs the listen permission.", "需要有 listen 权限。");
   const replyChoices = [
     ["false", t("No", "不回复")],
