@@ -67,7 +67,11 @@ struct TokenCalls: Sendable {
 
         var first = try await upstream.send(call, upload, token: credential.token)
         // WeChat rejects a chunked body with 412, without executing the call.
-        if first.start.status == 412, await upload.measure() {
+        if first.start.status == 412, upload.isChunked {
+            guard await upload.measure() else {
+                let mayFitLater = upload.spoolWarning != nil
+                throw APIError(mayFitLater ? .serviceUnavailable : .contentTooLarge, .lengthRequired)
+            }
             upload.rewind()
             first = try await upstream.send(call, upload, token: credential.token)
         }

@@ -31,6 +31,14 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a chunked body that cannot be resent gets an error that asks for its length`() async throws {
+        try await TestServer.withSimulatorAndToken { node, _ in
+            let response = try await node.upload(Array(repeating: 0, count: 21 << 20), isChunked: true)
+            #expect(response.contains("errcode"))
+            #expect(response.contains("Content-Length"))
+        }
+    }
+
     @Test func `a call is retried at most once, after a token error and with a new token`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat throws in
             #expect(try await attemptCount(under: .error(-1), at: node, wechat) == 1)

@@ -363,4 +363,17 @@ extension Message {
             )
         )
     }
+
+    static let lengthRequired = Message(
+        code: "gateway.length-required",
+        severity: .warning,
+        summary: Localized(
+            en: "WeChat does not accept a chunked upload, and this node had no room to buffer it; nothing was executed",
+            zh: "微信不接受分块上传，本节点也没有足够的空间暂存该文件，调用未执行"
+        ),
+        advice: Localized(
+            en: "send Content-Length, or retry later if the upload is at most 20 MB",
+            zh: "请带上 Content-Length 请求头；不超过 20 MB 的文件也可以稍后重试"
+        )
+    )
 }

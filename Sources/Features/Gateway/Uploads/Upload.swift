@@ -66,6 +66,9 @@ final class Upload {
     /// Whether everything received so far can be sent again.
     var isReplayable: Bool { copy != nil }
 
+    /// Whether the body's length is still unknown.
+    var isChunked: Bool { contentLength == nil }
+
     /// How much of the body `next` has not returned yet.
     var remainder: CurlRequest.Remainder {
         let isAtEnd = source == nil && position == receivedBytes
@@ -83,9 +86,8 @@ final class Upload {
 
     /// Receives the rest of a chunked body, so that it can be sent again with a `Content-Length`.
     ///
-    /// Returns false if the length was already known, or if there is no complete copy.
+    /// Returns false if there is no complete copy.
     func measure() async -> Bool {
-        guard contentLength == nil else { return false }
         while isReplayable, remainder != .nothing {
             guard await next() != nil else { return false }
         }
