@@ -17,3 +17,12 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
     }
     return result;
 }
+
+time_t time(time_t *result) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    if (result) {
+        *result = now.tv_sec;
+    }
+    return now.tv_sec;
+}

@@ -37,6 +37,9 @@ package struct TLSIdentity: Hashable, Sendable {
     /// An issuer can expire before the leaf certificate does.
     package var expiry: Int { chain.map(\.expiry).reduce(.max, min) }
 
+    /// When the whole chain becomes valid, in Unix seconds.
+    package var validFrom: Int { chain.map(\.validFrom).reduce(.min, max) }
+
     /// Checks that `key` belongs to the first certificate of `chain`, and that no certificate is weak.
     package init(chain: [X509Certificate], key: PrivateKey, files: Files) throws(ValidationError) {
         guard !chain.isEmpty else { throw .unsupportedCertificate }

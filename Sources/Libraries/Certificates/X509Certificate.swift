@@ -1,3 +1,4 @@
+import Basics
 import CCrypto
 import NIOSSL
 
@@ -8,6 +9,8 @@ package struct X509Certificate: Hashable, Sendable {
     /// The minimum allowed by NIST SP 800-57, equivalent to 2048-bit RSA.
     private static let minSecurityBits: CInt = 112
 
+    /// When the certificate becomes valid, in Unix seconds.
+    let validFrom: Int
     /// When the certificate expires, in Unix seconds.
     package let expiry: Int
 
@@ -26,6 +29,7 @@ package struct X509Certificate: Hashable, Sendable {
 
     init(_ certificate: NIOSSLCertificate) throws {
         der = try certificate.toDERBytes()
+        validFrom = certificate.notValidBefore
         expiry = certificate.notValidAfter
     }
 
@@ -56,7 +60,8 @@ package struct X509Certificate: Hashable, Sendable {
 
     /// Whether the certificate was issued for this host, which is a name or an IP address.
     package func isValid(forHost host: String) -> Bool {
-        isValid(forAddress: host) || isValid(forName: host)
+        // Clients do not accept an address that is listed as a DNS name.
+        IPAddress(host) == nil ? isValid(forName: host) : isValid(forAddress: host)
     }
 
     /// Whether the certificate was issued for this IP address.

@@ -1,6 +1,7 @@
 import Alarms
 import Basics
 import Certificates
+import FoundationEssentials
 import HTTPServer
 import KeeperConfiguration
 import KeeperCore
@@ -99,6 +100,10 @@ final class ActiveConfiguration: Sendable {
     }
 
     private func install(_ certificates: LoadedCertificates, in state: inout State) throws(CertificateFailure) {
+        let now = Date.now.unixSeconds
+        let isCurrentInDate = state.certificates[certificates.role]?.dateFailure(at: now) == nil
+        if isCurrentInDate, let failure = certificates.dateFailure(at: now) { throw failure }
+
         // Other nodes verify the certificate against the advertised host.
         if certificates.role == .server, state.configuration.cluster != nil {
             let host = state.configuration.node.advertise.address.host

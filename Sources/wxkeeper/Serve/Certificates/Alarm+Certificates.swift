@@ -111,6 +111,10 @@ extension CertificateFailure {
             Localized(en: "the private key does not match the certificate", zh: "私钥与证书不匹配")
         case .unsupported:
             Localized(en: "a key or signature is weak or not supported", zh: "密钥或签名强度不足，或类型不受支持")
+        case .expired:
+            Localized(en: "the new certificate, or one in its chain, has expired", zh: "新证书或其中间证书已过期")
+        case .notYetValid:
+            Localized(en: "the new certificate, or one in its chain, is not valid yet", zh: "新证书或其中间证书尚未生效")
         case .lacksHost(let host):
             Localized(en: "the new certificate is not valid for \(host)", zh: "新证书不包含 \(host)")
         case .timedOut:
@@ -134,10 +138,12 @@ extension CertificateFailure {
                 en: "use SHA-256 or stronger, with an ECDSA key or an RSA key of at least 2048 bits",
                 zh: "请使用 SHA-256 及以上签名，ECDSA 或 2048 位以上的 RSA"
             )
+        case .expired, .notYetValid:
+            Localized(en: "check the certificates' dates and this machine's clock", zh: "请核对证书的有效期和本机时间")
         case .lacksHost:
             Localized(
-                en: "issue a certificate that lists the host in node.advertise",
-                zh: "请重新签发证书，并包含 node.advertise 里的主机"
+                en: "issue a certificate that lists the host in node.advertise; list an address as IP:, not as DNS:",
+                zh: "请重新签发证书，并包含 node.advertise 里的主机；IP 地址要写成 IP:，不能写成 DNS:"
             )
         case .timedOut:
             Localized(

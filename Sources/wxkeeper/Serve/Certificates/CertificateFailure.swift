@@ -31,6 +31,10 @@ package enum CertificateFailure: Error, Hashable, Sendable {
     case unsupported
     /// The certificate in use is valid for the host in `node.advertise`, but the new one is not.
     case lacksHost(String)
+    /// The chain in use is valid now, but the new one has expired.
+    case expired
+    /// The chain in use is valid now, but the new one is not valid yet.
+    case notYetValid
     /// Reading the files timed out.
     case timedOut
 }

@@ -32,6 +32,13 @@ enum LoadedCertificates: Equatable {
         identity?.chain.first?.isValid(forHost: host) == true
     }
 
+    /// Why peers would reject our certificate at `time`, in Unix seconds, or nil if its dates are fine.
+    func dateFailure(at time: Int) -> CertificateFailure? {
+        guard let identity else { return nil }
+        if time >= identity.expiry { return .expired }
+        return time < identity.validFrom ? .notYetValid : nil
+    }
+
     /// Rereads the files using blocking I/O.
     ///
     /// Symlinks are resolved on every read, because both Kubernetes (`..data`) and certbot (`live/`) renew certificates

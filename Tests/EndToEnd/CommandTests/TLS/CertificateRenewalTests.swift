@@ -77,9 +77,23 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a certificate without the advertised host does not replace one that has it`() async throws {
+    @Test(arguments: [(-90, "has expired"), (1, "is not valid yet")])
+    func `an out-of-date certificate does not replace a working one`(issuedInDays: Int, reason: String) async throws {
+        try await TLSNode.with { node in
+            let clock = try await node.machine.sandbox.compileLibrary("shift_clock.c")
+            let openssl = "LD_PRELOAD=\(clock) CLOCK_OFFSET=\(issuedInDays * 86_400) openssl"
+            let request = "req -x509 -key old.pem.key -subj /CN=new -days 30 -out new.pem"
+            try await node.machine.run("\(openssl) \(request) && ln -sf ../new.pem tls/tls.crt").checked()
+
+            try await node.waitUntil("/status", contains: "or one in its chain, \(reason)")
+            #expect(try await node.isServing("old"))
+        }
+    }
+
+    @Test(arguments: ["DNS:other.example", "DNS:127.0.0.1"])
+    func `a certificate without the advertised host does not replace one that has it`(names: String) async throws {
         try await TLSNode.with(hasRedis: true) { node in
-            _ = try await Certificate.make(for: "DNS:other.example", in: node.machine.sandbox, as: "new")
+            _ = try await Certificate.make(for: names, in: node.machine.sandbox, as: "new")
             try await node.machine.mountCertificate("new")
 
             try await node.waitUntil("/status", contains: "the new certificate is not valid for 127.0.0.1")
@@ -133,10 +147,11 @@ import WeChatSimulator
 
     @Test func `an expired certificate in the chain is critical`() async throws {
         try await TLSNode.with { node in
+            node.process.send(.terminate)
+            try await node.process.ended()
             _ = try await Certificate.make(in: node.machine.sandbox, as: "issuer", isExpired: true)
-            try await node.makeCertificate("new")
-            try await node.machine.run("cat issuer.pem >>new.pem").checked()
-            try await node.machine.mountCertificate("new")
+            try await node.machine.run("cat issuer.pem >>tls/tls.crt").checked()
+            try await node.machine.start()
 
             let message = "the certificate in node.tls on node a has expired"
             try await node.waitUntil("/status", contains: message)
