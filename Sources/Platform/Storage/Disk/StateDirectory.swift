@@ -1,6 +1,8 @@
 import FoundationEssentials
 import GRDB
+import Glibc
 package import KeeperCore
+import SystemPackage
 
 /// The `node.state` directory.
 ///
@@ -30,7 +32,8 @@ package enum StateDirectory {
 
     /// Throws unless the file system supports what a node's databases need: locks, shared memory and syncing.
     ///
-    /// It tries them in a temporary directory inside `existing`, so it is safe while the node is running.
+    /// It tries them in a temporary directory inside `existing`, so it is safe while the node is running. It skips
+    /// that trial if another user could swap the directory for a link, and so make us write somewhere else.
     ///
     /// - Parameter existing: `path`, or its nearest ancestor if it has not been created yet.
     package static func checkDatabases(in path: String, existing: String) async throws(StoreError) {
@@ -38,6 +41,9 @@ package enum StateDirectory {
         for name in names where name.hasSuffix(".sqlite") {
             try await OpenFile.checkUnlocked("\(path)/\(name)")
         }
+
+        let resolved = URL(filePath: existing + "/").resolvingSymlinksInPath().path
+        guard isProtected(FilePath(existing)), isProtected(FilePath(resolved)) else { return }
 
         let trial = "\(existing)/.wxkeeper-check-\(UInt32.random(in: 0 ... .max))"
         defer { try? FileManager.default.removeItem(atPath: trial) }
@@ -55,5 +61,19 @@ package enum StateDirectory {
         let files = FileManager.default
         guard files.fileExists(atPath: path) else { return }
         guard files.isReadableFile(atPath: path), files.isWritableFile(atPath: path) else { throw .file(path) }
+    }
+
+    /// Whether the directory and all its ancestors belong to this user or to root.
+    ///
+    /// Root also distrusts a directory in which others may rename entries. Other users cannot be that strict, because
+    /// Kubernetes gives a node its volume through a group.
+    private static func isProtected(_ directory: FilePath) -> Bool {
+        if directory.isEmpty { return true }
+        guard let status = try? directory.stat(), [0, geteuid()].contains(status.userID.rawValue) else { return false }
+
+        let isShared = !status.permissions.isDisjoint(with: [.groupWrite, .otherWrite])
+        let isSticky = status.permissions.contains(.saveText)
+        if geteuid() == 0, isShared, !isSticky { return false }
+        return directory.components.isEmpty || isProtected(directory.removingLastComponent())
     }
 }
