@@ -151,6 +151,17 @@ import Testing
         }
     }
 
+    @Test(arguments: ["9e18", "-9e18"])
+    func `a huge number from Redis cannot overflow a sum`(size: String) async throws {
+        try await withSharedQueue { queue, server in
+            try await queue.add(events: [event(1)])
+            try await server.run("ZADD", prefix + "sizes", size, "*")
+
+            let bytes = try await queue.snapshot().bytes
+            #expect(!bytes.multipliedReportingOverflow(by: SharedQueue.Snapshot.maxQueues).overflow)
+        }
+    }
+
     // MARK: Permissions
 
     private func documentedACL() throws -> [String] {

@@ -294,6 +294,12 @@ package final class SharedQueue: Sendable {
 }
 
 extension RedisReply {
-    /// The integer value, or zero if the reply is not an integer.
-    fileprivate var number: Int { Int(integer ?? 0) }
+    /// Larger than any real count or Unix time in milliseconds, and small enough that sums cannot overflow.
+    private static let maxNumber: Int64 = 1 << 42
+
+    /// The integer value clamped to `0...maxNumber`, or zero if the reply is not an integer.
+    fileprivate var number: Int {
+        guard let integer, integer > 0 else { return 0 }
+        return Int(min(integer, Self.maxNumber))
+    }
 }
