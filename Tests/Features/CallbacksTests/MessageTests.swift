@@ -15,6 +15,7 @@ import Testing
         ("<xml><MsgType>text</MsgType><Content><![CDATA[<Event>subscribe</Event>]]></Content></xml>", "text"),
         ("<xml><MsgType>event</MsgType><Event><![CDATA[CLICK]]></Event></xml>", "CLICK"),
         (#"{"MsgId":24567890123456789012,"MsgType":"event","Event":"debug_demo"}"#, "debug_demo"),
+        (#"{"Content":"\ud83d","\udc00":"\x","MsgType":"text"}"#, "text"),
         ("<xml><InfoType>component_verify_ticket</InfoType></xml>", "component_verify_ticket"),
         ("<xml><MsgType><![CDATA[<b>]]></MsgType></xml>", "unknown"),
         ("<xml><Content><![CDATA[a[b[0]]>1]]></Content><MsgType>text</MsgType></xml>", "text"),
@@ -55,6 +56,7 @@ import Testing
 
     @Test(arguments: [
         "ok", "<!DOCTYPE html><html><body>Hello</body></html>", "<br /><b>Warning</b>: in index.php", "{",
+        #"{"a":"x""y"}"#, #"{"a":{"b":"x""y"}}"#, #"{"a":tru}"#, #"{"a":[1 2]}"#, #"{"a":["\x"]}"#, #"{"a":1.2.3}"#,
     ])
     func `a body that is neither a message nor success is invalid`(body: String) {
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == nil)
@@ -68,6 +70,11 @@ import Testing
     @Test(arguments: ["<xml><Encrypt>x</Encrypt></xml>", "<xml><MsgType>text</MsgType>", "Warning<xml><Encrypt>x"])
     func `for WeCom, a broken message is still invalid`(body: String) {
         #expect(PassiveReply(body: Array(body.utf8), keys: weComKeys) == nil)
+    }
+
+    @Test func `a JSON reply may have values of every type`() {
+        let body = Array(#"{"a":[{"b":"你好\n\ud83d\ude00"},null,true,-1.5e3,24567890123456789012],"c":{}}"#.utf8)
+        #expect(PassiveReply(body: body, keys: keys) == .message(body))
     }
 
     private var weComKeys: CallbackKeys {

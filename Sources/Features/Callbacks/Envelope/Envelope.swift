@@ -1,4 +1,5 @@
 import Basics
+import KeeperConfiguration
 
 /// Reads the top-level fields of a message or a reply in linear time, regardless of what a user typed into it.
 enum Envelope {
@@ -24,11 +25,13 @@ enum Envelope {
         }
     }
 
-    /// Whether the body is an XML document without a DOCTYPE, or a JSON object.
+    /// Whether the body is an XML document without a DOCTYPE, or a JSON object with at most eight levels.
     static func isWellFormed(_ body: [UInt8]) -> Bool {
         let document = content(of: body).map(sanitized)
         guard format(of: body) == .json else { return XMLReader.isWellFormed(document) }
-        return JSON.Object(document, limit: maxJSONMembers) != nil
+        // The scanner does not look inside values, and the decoder tolerates a trailing comma.
+        guard JSON.Object(document, limit: maxJSONMembers) != nil else { return false }
+        return (try? JSON.decode(JSONValue.self, from: document)) != nil
     }
 
     /// Returns the named fields that are present in the body, with non-ASCII bytes replaced by `_`.

@@ -21,14 +21,17 @@ struct JSONScanner {
     }
 
     /// Reads `"name": value`, or returns nil if something else comes next.
+    ///
+    /// A string that cannot be decoded, such as half of an emoji, stays as it was written, quotes included. It must not
+    /// hide the other members.
     mutating func readMember() -> JSON.Object.Member? {
-        guard let rawName = readRawValue(), let name = Self.unquoted(rawName) else { return nil }
+        guard let rawName = readRawValue(), rawName.first == UInt8(ascii: "\"") else { return nil }
         guard skip(":") else { return nil }
         guard let rawValue = readRawValue() else { return nil }
 
-        let isString = rawValue.first == UInt8(ascii: "\"")
-        guard let value = isString ? Self.unquoted(rawValue) : String(utf8: rawValue) else { return nil }
-        return JSON.Object.Member(name: name, value: value, isString: isString)
+        let name = Self.unquoted(rawName) ?? String(utf8: rawName)
+        let text = Self.unquoted(rawValue)
+        return JSON.Object.Member(name: name, value: text ?? String(utf8: rawValue), isString: text != nil)
     }
 
     /// Reads up to the next delimiter outside strings and brackets.
@@ -86,6 +89,7 @@ struct JSONScanner {
         if raw.contains(UInt8(ascii: "\\")) {
             return try? JSON.decode(String.self, from: raw)
         }
-        return String(utf8: raw.dropFirst().dropLast())
+        let content = raw.dropFirst().dropLast()
+        return content.contains(quote) ? nil : String(utf8: content)
     }
 }
