@@ -13,10 +13,13 @@ extension Drill {
 
     // MARK: Leader failures
 
+    /// A lease takes at least 2.65 s to expire, so this limit shows that it was released, even on a busy machine.
+    private static let takeoverAfterRelease = Duration.seconds(2)
+
     private static let stopLeader = Drill(
         name: "stop-leader",
         summary: Localized(en: "The leader gets SIGTERM.", zh: "向 leader 发送 SIGTERM。"),
-        maxTakeover: .milliseconds(100)
+        maxTakeover: takeoverAfterRelease
     ) { _, recorder in
         try await recorder.failLeader(Localized(en: "SIGTERM", zh: "收到 SIGTERM")) { leader in
             try await leader.stop()
@@ -26,7 +29,7 @@ extension Drill {
     private static let stepDown = Drill(
         name: "step-down",
         summary: Localized(en: "An operator tells the leader to step down.", zh: "手动切换 leader。"),
-        maxTakeover: .milliseconds(100)
+        maxTakeover: takeoverAfterRelease
     ) { _, recorder in
         try await recorder.failLeader(Localized(en: "step-down", zh: "手动切换")) { leader in
             try await leader.http.post("/operate/step-down")
@@ -39,7 +42,7 @@ extension Drill {
             en: "The leader is killed and its lease is released, as it would be under systemd.",
             zh: "杀掉 leader，随后像 systemd 那样释放租约。"
         ),
-        maxTakeover: .milliseconds(200)
+        maxTakeover: takeoverAfterRelease
     ) { _, recorder in
         try await recorder.failLeader(Localized(en: "SIGKILL, then release", zh: "被 SIGKILL 杀掉，随后释放租约")) { leader in
             await leader.kill()
@@ -63,7 +66,7 @@ extension Drill {
             en: "The leader is killed while WeChat is processing its call.",
             zh: "微信还在处理 leader 的请求时，杀掉 leader。"
         ),
-        maxTakeover: .milliseconds(200),
+        maxTakeover: takeoverAfterRelease,
         rotations: 2
     ) { cluster, recorder in
         let leader = try await cluster.leader()
