@@ -49,8 +49,18 @@ if [[ $(uname -s) != Linux ]]; then
         'For a second terminal: docker exec -it wxkeeper bash' \
         "Your browser cannot reach the demo's console in a container, so use wxkeeper status there."
 fi
+
+# Swift 6.2 crashes on our sources, but only minutes into the build.
+min_swift=6.3
+swift_advice="install Swift $min_swift or later from https://www.swift.org/install/linux/"
 if ! has_program swift; then
-    fail 'swift not found: install a Swift 6.2 or later toolchain, see https://www.swift.org/install/linux/'
+    fail "swift not found: $swift_advice"
+fi
+if [[ $(swift --version 2>&1) =~ Swift\ version\ ([0-9.]+) ]]; then
+    found_swift=${BASH_REMATCH[1]}
+    if ! printf '%s\n' "$min_swift" "$found_swift" | sort --version-sort --check=quiet; then
+        fail "Swift $found_swift is too old: $swift_advice"
+    fi
 fi
 
 missing=()
@@ -72,6 +82,7 @@ if ((EUID != 0)) && ! has_program sudo; then
 fi
 
 echo "Installing ${missing[*]}" >&2
-as_root apt-get update -qq
+# One broken source fails the update, although the others may have all that we need.
+as_root apt-get update -qq || echo 'apt-get update failed; trying to install anyway' >&2
 # The distribution starts a redis-server of its own on installation; nothing here uses it.
 as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
