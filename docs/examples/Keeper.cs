@@ -24,7 +24,7 @@ public sealed class Keeper
     public Keeper(string url, string key, string appid)
     {
         http.BaseAddress = new Uri(url);
-        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key);
+        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key.Trim());
         this.appid = appid;
     }
 

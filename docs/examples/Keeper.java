@@ -29,7 +29,7 @@ public final class Keeper {
 
   public Keeper(String url, String key, String appid) {
     this.url = url;
-    this.key = key;
+    this.key = key.trim();
     this.appid = appid;
   }
 

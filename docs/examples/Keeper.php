@@ -12,7 +12,7 @@ final class Keeper
 
     public function __construct(string $url, string $key, string $appid)
     {
-        [$this->url, $this->key, $this->appid] = [$url, $key, $appid];
+        [$this->url, $this->key, $this->appid] = [$url, trim($key), $appid];
     }
 
     /** The current token, cached in this object for a minute, or up to two hours if wxkeeper is unreachable. */

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -76,7 +77,7 @@ func (c *Client) ask(ctx context.Context, limit time.Duration, method, path stri
 	if err != nil {
 		return "", err
 	}
-	request.Header.Set("Authorization", "Bearer "+c.Key)
+	request.Header.Set("Authorization", "Bearer "+strings.TrimSpace(c.Key))
 	asked := time.Now()
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {

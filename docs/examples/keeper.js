@@ -4,7 +4,7 @@ class Keeper {
   #refreshing = Promise.resolve()
   #failed = { refused: null, error: null, until: 0 }
 
-  constructor (url, key, appid) { Object.assign(this, { url, key, appid }) }
+  constructor (url, key, appid) { Object.assign(this, { url, key: key.trim(), appid }) }
 
   /** The current token, cached for a minute, or up to two hours if wxkeeper is unreachable. */
   async token () {

@@ -8,7 +8,7 @@ import requests
 class Keeper:
     def __init__(self, url, key, appid):
         self.url, self.appid = url, appid
-        self._headers = {"Authorization": "Bearer " + key}
+        self._headers = {"Authorization": "Bearer " + key.strip()}
         self._refreshing = threading.Lock()
         self._cached = (None, 0, 0)  # token, when to ask again, when to discard it
         self._failed = (None, 0, None)  # the last failed report: token, when to try again, error

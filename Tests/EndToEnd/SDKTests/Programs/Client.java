@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** Client JOB LIBRARY: see SDKCaller.swift. */
 public final class Client {
   static final String URL = System.getenv("URL"), KEY = System.getenv("KEY"), APPID = System.getenv("APPID");
-  static final Keeper keeper = new Keeper(URL, KEY, APPID);
+  static final Keeper keeper = new Keeper(URL, KEY + "\n", APPID); // as read from a file
   // By default, HttpClient offers an h2c upgrade on every request.
   static HttpClient client;
 

@@ -16,7 +16,7 @@ import (
 
 var (
 	base, key, appid = os.Getenv("URL"), os.Getenv("KEY"), os.Getenv("APPID")
-	example          = &keeper.Client{URL: base, Key: key, AppID: appid}
+	example          = &keeper.Client{URL: base, Key: key + "\n", AppID: appid} // as read from a file
 )
 
 func must[T any](value T, err error) T {

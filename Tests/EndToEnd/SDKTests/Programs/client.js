@@ -7,7 +7,7 @@ const { Keeper } = require('../../../../docs/examples/keeper.js')
 
 const { URL, KEY, APPID, WECHAT, NAME, STOP, PAUSE } = process.env
 const [job, library] = process.argv.slice(2)
-const keeper = new Keeper(URL, KEY, APPID)
+const keeper = new Keeper(URL, KEY + '\n', APPID) // as read from a file
 const dropIn = `${URL}/cgi-bin/token?grant_type=client_credential&appid=${APPID}&secret=${KEY}`
 let pass
 

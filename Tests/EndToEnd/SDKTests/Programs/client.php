@@ -65,7 +65,8 @@ function step(string $content): string
         return field('msgid', URL . "/cgi-bin/message/custom/send?access_token=$first", ['text' => compact('content')]);
     }
     field('access_token', URL . '/cgi-bin/stable_token', LOGIN);
-    $keeper = LIBRARY === 'example' ? new Keeper(URL, KEY, APPID) : null;
+    // A key that is read from a file ends with a newline.
+    $keeper = LIBRARY === 'example' ? new Keeper(URL, KEY . "\n", APPID) : null;
     $token = $keeper ? $keeper->token() : field('access_token', URL . '/token?appid=' . APPID);
     if (isset(request(WECHAT . "/cgi-bin/getcallbackip?access_token=$token")['ip_list'])) {
         return $token;

@@ -12,7 +12,7 @@ from keeper import Keeper
 
 URL, KEY, APPID, WECHAT, NAME = (os.environ[name] for name in ("URL", "KEY", "APPID", "WECHAT", "NAME"))
 JOB, LIBRARY = sys.argv[1:]
-keeper = Keeper(URL, KEY, APPID)
+keeper = Keeper(URL, KEY + "\n", APPID)  # as read from a file
 session = requests.Session()
 
 
