@@ -1,5 +1,6 @@
 package import Alarms
 package import KeeperCore
+package import KeeperStore
 package import Localization
 import Storage
 
@@ -76,25 +77,33 @@ extension RegistryFailure {
     }
 }
 
+extension RegistryFile.Unusable {
+    package var message: Message {
+        switch self {
+        case .unreadable(let error): error.diskMessage
+        case .undecryptable(let path): .registryCopyUnusable(path: path)
+        }
+    }
+}
+
 extension Message {
-    package static func registryCopyUnusable(path: String) -> Message {
+    fileprivate static func registryCopyUnusable(path: String) -> Message {
         Message(
             code: "registry-copy-unusable",
             severity: .critical,
             summary: Localized(
-                en: "cannot open \(verbatim: path), which stores the apps and clients that were changed at run time",
-                zh: "无法打开 \(verbatim: path)，该文件保存着在线修改过的应用和客户端"
+                en: "cannot decrypt \(verbatim: path), which stores the apps and clients that were changed at run time",
+                zh: "无法解密 \(verbatim: path)，该文件保存着在线修改过的应用和客户端"
             ),
             advice: Localized(
                 en: """
                     if cluster.secret or cluster.name has changed, set cluster.secondary-secret to the old secret. \
-                    Otherwise, check the file's permissions or restore it from a backup. To leave a cluster, move the \
-                    file elsewhere. Its apps are then lost and revoked keys become valid again, unless another node \
-                    has a copy
+                    Otherwise, restore the file from a backup. To leave a cluster, move the file elsewhere. Its apps \
+                    are then lost and revoked keys become valid again, unless another node has a copy
                     """,
                 zh: """
                     如果改过 cluster.secret 或 cluster.name，请把原来的密钥填入 cluster.secondary-secret；\
-                    否则请检查文件权限，或从备份恢复。要让节点退出集群，请移走该文件；\
+                    否则请从备份恢复。要让节点退出集群，请移走该文件；\
                     此后如果没有其他节点可供同步，其中的应用会丢失，已吊销的密钥会恢复有效
                     """
             )

@@ -52,7 +52,8 @@ package struct WeChatAPI: Sendable {
             return .accepted(token)
         case .rejected(let rejection):
             let failure = rejection.failure
-            if app.tokenType == .classic, failure.weChatError?.kind == .apiForbidden { return .unverifiable(failure) }
+            let isForbidden = [.apiForbidden, .tokenAPIForbidden].contains(failure.weChatError?.kind)
+            if app.tokenType == .classic, isForbidden { return .unverifiable(failure) }
             return rejection.reaction == .stop ? .rejected(failure) : .inconclusive(failure)
         case .notSent(let failure), .unknown(let failure, _):
             return .inconclusive(failure)

@@ -55,6 +55,9 @@ package struct WeChatReply {
         if token != nil, rejectsToken {
             // The table would treat 40001 as a wrong secret, but this call did not send one.
             entry = ErrorTable.Entry(.tokenRejected, .backOff)
+        } else if token == nil, errcode == 48001, app.hasToken, app.tokenType != .wecom {
+            // The table would blame a ticket, but this call asked for the token.
+            entry = ErrorTable.Entry(.tokenAPIForbidden, .stop)
         } else {
             entry = ErrorTable.entry(for: errcode, isWeCom: app.tokenType == .wecom)
         }

@@ -98,10 +98,16 @@ package enum CommandPhrase {
         )
     }
 
-    package static let addressInUse = Localized(
-        en: "address already in use; see `ss -ltnp`, or change the port",
-        zh: "端口已被占用，请换一个端口"
-    )
+    package static func addressInUse(key: String) -> Localized {
+        let variable = key == "node.listen" ? "WXKEEPER_LISTEN" : nil
+        return Localized(
+            en: """
+                address already in use; find the program with `ss -ltnp`, or choose another port in \
+                \(key)\(optional: variable, prefix: " (", suffix: ")")
+                """,
+            zh: "端口已被占用。可以用 `ss -ltnp` 查看占用的程序，或修改 \(key)\(optional: variable, prefix: "（", suffix: "）")"
+        )
+    }
 
     package static let privilegedPort = Localized(
         en: "permission denied; choose a port above 1023, or grant CAP_NET_BIND_SERVICE as our systemd unit does",

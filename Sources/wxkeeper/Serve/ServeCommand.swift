@@ -87,7 +87,7 @@ struct ServeCommand: AsyncParsableCommand {
             logger.log(failure.message)
             throw ExitCode(CommandError.Status.configuration.rawValue)
         } catch let copy as RegistryFile.Unusable {
-            logger.log(.registryCopyUnusable(path: copy.path))
+            logger.log(copy.message)
             throw ExitCode(CommandError.Status.configuration.rawValue)
         } catch {
             let message = CommandError(describing: error)?.message ?? "\(error)"
@@ -100,8 +100,8 @@ struct ServeCommand: AsyncParsableCommand {
 
     private func serve(_ configuration: Configuration, logger: Logger) async throws {
         // Check the ports first, so that a node that cannot listen never takes the lease or rotates a token.
-        for (_, address) in configuration.node.listenAddresses {
-            if let failure = address.bindFailure() { throw failure }
+        for (key, address) in configuration.node.listenAddresses {
+            if let code = address.bindErrno() { throw address.bindFailure(errno: code, key: key) }
         }
 
         let defaultClients = try DefaultClients(for: configuration, hasFile: config.file != nil)

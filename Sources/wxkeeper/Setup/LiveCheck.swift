@@ -48,7 +48,7 @@ struct LiveCheck {
         // `StartCheck` has already tested the listen address.
         guard host != configuration.node.listen.host else { return }
 
-        let isOwnAddress = HostPort(host: host, port: 0).bindFailure() == nil
+        let isOwnAddress = HostPort(host: host, port: 0).bindErrno() == nil
         if !isOwnAddress {
             Terminal.warn(CheckPhrase.advertisesNonLocalHost(host).translated)
         }

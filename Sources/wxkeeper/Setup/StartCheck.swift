@@ -58,7 +58,7 @@ struct StartCheck {
                 return
             }
         }
-        errors.append("\(key): \(address.bindFailure(errno: code).message)")
+        errors.append("\(key): \(address.bindFailure(errno: code, key: key).message)")
     }
 
     /// Predicts the node's result of binding the address.
@@ -146,7 +146,7 @@ struct StartCheck {
             let copy = try RegistryFile(in: node.state, of: configuration.cluster).read()
             registry = Registry(file: configuration, copy: copy)
         } catch {
-            errors.append(Message.registryCopyUnusable(path: error.path).sentence(in: .user))
+            errors.append(error.message.sentence(in: .user))
             return
         }
 

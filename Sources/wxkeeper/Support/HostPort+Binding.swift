@@ -4,25 +4,20 @@ import Glibc
 import NIOCore
 
 extension HostPort {
-    /// Tries to bind this address, and returns an error if that fails.
-    ///
-    /// The socket never listens, so it cannot accept a connection by accident.
-    func bindFailure() -> CommandError? {
-        bindErrno().map(bindFailure(errno:))
-    }
-
-    /// Describes a result of `bindErrno`.
-    func bindFailure(errno code: Int32) -> CommandError {
+    /// Describes a result of `bindErrno` for the address that the setting `key` names.
+    func bindFailure(errno code: Int32, key: String) -> CommandError {
         let reason =
             switch code {
-            case EADDRINUSE: CommandPhrase.addressInUse
+            case EADDRINUSE: CommandPhrase.addressInUse(key: key)
             case EACCES: CommandPhrase.privilegedPort
             default: CommandPhrase.nonLocalAddress
             }
         return CommandError(.configuration, CommandPhrase.cannotListen(on: self, reason: reason))
     }
 
-    /// Like `bindFailure`, but returns the `errno`.
+    /// Tries to bind this address, and returns the `errno` if that fails.
+    ///
+    /// The socket never listens, so it cannot accept a connection by accident.
     func bindErrno() -> Int32? {
         guard let address = try? SocketAddress.makeAddressResolvingHost(host, port: port) else { return EADDRNOTAVAIL }
         let descriptor = socket(address.protocol.rawValue, Int32(SOCK_STREAM.rawValue), 0)

@@ -111,7 +111,7 @@ extension StoreTests {
         }
 
         @Test(.enabled(if: (try? Program.find("nutcracker")) != nil, "needs twemproxy"))
-        func `an inspection passes behind twemproxy`() async throws {
+        func `an inspection passes behind twemproxy, and notices when its Redis is down`() async throws {
             try await Sandbox.with { sandbox in
                 let server = try await RedisServer(in: sandbox)
                 let proxy = RedisEndpoint(host: "127.0.0.1", port: try sandbox.port())
@@ -130,6 +130,24 @@ extension StoreTests {
                 }
 
                 #expect(try await inspect(proxy).warnings.map(\.code) == ["redis-no-subscribe"])
+
+                await server.stop()
+                let error = await #expect(throws: StoreError.self) { try await inspect(proxy) }
+                #expect(error?.message.code == "redis-behind-proxy")
+            }
+        }
+
+        @Test func `an inspection does not mistake a slow SUBSCRIBE for a denied one`() async throws {
+            try await Sandbox.with { sandbox in
+                let server = try await RedisServer(in: sandbox)
+                let port = try sandbox.port()
+                let proxy = try await sandbox.start(
+                    TestProgram.path("slow_subscribe.py"),
+                    ["\(port)", "\(server.port)"]
+                )
+                try await proxy.waitFor("listening")
+
+                #expect(try await inspect(RedisEndpoint(host: "127.0.0.1", port: port)).warnings == [])
             }
         }
 

@@ -149,6 +149,13 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         #expect(try await rejection(errcode: errcode, errmsg: "").reaction == reaction)
     }
 
+    @Test func `a forbidden token endpoint is not blamed on tickets`() async throws {
+        let text = try await rejection(errcode: 48001, errmsg: "").failure.message.sentence()
+
+        #expect(text.contains("api: classic"))
+        #expect(!text.contains("tickets"))
+    }
+
     @Test func `a rejection includes the address that WeChat saw`() async throws {
         let errmsg = "invalid ip 203.0.113.7 ipv6 ::ffff:203.0.113.7, not in whitelist"
         let text = try await rejection(errcode: 40164, errmsg: errmsg).failure.message.text()

@@ -21,6 +21,8 @@ package struct WeChatError: Hashable, Codable, Sendable {
         case wrongSecret
         case wrongAppID
         case apiForbidden
+        /// The account may not use the token endpoint that the app's `api` selects.
+        case tokenAPIForbidden
         case thirdPartyPlatform
         case malformedRequest
 

@@ -41,6 +41,8 @@ package enum StoreRejection: Hashable, Codable, Sendable {
         case tooOld
         /// A command is disabled, renamed or unknown, which is common with managed Redis services.
         case commandUnavailable
+        /// A proxy responds, but cannot reach the server that has our keys.
+        case unreachableBehindProxy
         case unknownError
         /// The reply is not what the command should have returned.
         case unexpectedReply

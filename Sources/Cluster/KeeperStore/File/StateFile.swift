@@ -104,7 +104,7 @@ final class StateFile: Sendable {
         try readIfPresent(folder + "/state")
     }
 
-    private static func readIfPresent(_ path: String) throws(StoreError) -> Data? {
+    static func readIfPresent(_ path: String) throws(StoreError) -> Data? {
         guard FileManager.default.fileExists(atPath: path) else { return nil }
         do {
             return try Data(contentsOf: URL(filePath: path))

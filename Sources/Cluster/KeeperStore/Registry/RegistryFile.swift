@@ -11,8 +11,9 @@ package final class RegistryFile: Sendable {
     /// The file exists, but cannot be read or decrypted.
     ///
     /// Starting without it could make a revoked key valid again.
-    package struct Unusable: Error {
-        package let path: String
+    package enum Unusable: Error {
+        case unreadable(StoreError)
+        case undecryptable(path: String)
     }
 
     package struct Contents: Sendable {
@@ -61,8 +62,7 @@ package final class RegistryFile: Sendable {
     /// A cluster node also accepts a file that it wrote as a single node, or one that it wrote with
     /// `cluster.secondary-secret` under any cluster name.
     package func read() throws(Unusable) -> Contents {
-        guard FileManager.default.fileExists(atPath: path) else { return Contents(isMissing: true) }
-        guard let bytes = FileManager.default.contents(atPath: path) else { throw Unusable(path: path) }
+        guard let bytes = try Self.readIfPresent(path) else { return Contents(isMissing: true) }
         if bytes.starts(with: Self.emptyPrefix.utf8) { return Contents(isMissing: bytes != emptyCopy) }
 
         let (writtenCluster, encrypted) = Self.splitHeader(from: bytes)
@@ -73,7 +73,11 @@ package final class RegistryFile: Sendable {
             guard let records = Self.decrypt(encrypted, of: writtenCluster, with: former) else { continue }
             return Contents(records: records, needsSaving: true)
         }
-        throw Unusable(path: path)
+        if writtenCluster.isEmpty {
+            // A single node wrote the file, so the real cause may be that we cannot read its secret.
+            _ = try Self.readIfPresent(folder + "/secret")
+        }
+        throw .undecryptable(path: path)
     }
 
     /// Returns once the records are on disk.
@@ -115,6 +119,14 @@ package final class RegistryFile: Sendable {
     // MARK: Reading
 
     private var emptyCopy: Data { Data("\(Self.emptyPrefix)\(cluster)\n".utf8) }
+
+    private static func readIfPresent(_ path: String) throws(Unusable) -> Data? {
+        do {
+            return try StateFile.readIfPresent(path)
+        } catch {
+            throw .unreadable(error)
+        }
+    }
 
     /// The cluster name is empty if a single node wrote the file.
     private static func splitHeader(from bytes: Data) -> (cluster: String, encrypted: Data) {

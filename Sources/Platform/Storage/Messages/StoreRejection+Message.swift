@@ -35,8 +35,14 @@ extension StoreRejection {
                     zh: "无法读写 \(path)\(optional: detail, prefix: "（", suffix: "）")"
                 ),
                 advice: Localized(
-                    en: "check its permissions, or set node.state (WXKEEPER_STATE) to another directory",
-                    zh: "请检查权限，或把 node.state（WXKEEPER_STATE）改为其他目录"
+                    en: """
+                        check that the state directory and its files belong to the node's user (fix with `chown -R`) \
+                        and are writable, or set node.state (WXKEEPER_STATE) to another directory
+                        """,
+                    zh: """
+                        请确认状态目录及其中的文件可写，且属于运行节点的用户（可用 `chown -R` 修正），\
+                        或把 node.state（WXKEEPER_STATE）改为其他目录
+                        """
                 )
             )
         case .file(.cannotLock, let path, let detail):
@@ -310,6 +316,17 @@ extension StoreRejection.RedisReason {
                         请开放该命令，不要重命名，并允许在 Lua 脚本中调用。\
                         如果云 Redis 没有这项设置，请联系云厂商，或改用不带代理的标准版实例。所需命令见 docs/zh/reference/redis.md
                         """
+                ),
+                consequence: .renewalHalted
+            )
+        case .unreachableBehindProxy:
+            Message(
+                code: "redis-behind-proxy",
+                severity: .critical,
+                summary: Localized(en: "the Redis proxy cannot reach its server", zh: "Redis 代理连不上后端的 Redis"),
+                advice: Localized(
+                    en: "check the Redis servers behind the proxy, and the proxy's log",
+                    zh: "请检查代理后端的 Redis 是否正常，并查看代理的日志"
                 ),
                 consequence: .renewalHalted
             )

@@ -42,6 +42,12 @@ extension StoreRejection {
         "cluster mode": .clusterMode,
         "for redis cluster": .clusterMode,
         "same slot": .clusterMode,
+        // twemproxy passes on the text of its `errno`, such as "Connection refused" or "Connection timed out".
+        "ERR Connection ": .unreachableBehindProxy,
+        "ERR Broken pipe": .unreachableBehindProxy,
+        "ERR No route to host": .unreachableBehindProxy,
+        "ERR Host is down": .unreachableBehindProxy,
+        "ERR Network is unreachable": .unreachableBehindProxy,
         "after non deterministic": .tooOld,
         "rong number of arg": .tooOld,
         "nknown Redis command": .commandUnavailable,

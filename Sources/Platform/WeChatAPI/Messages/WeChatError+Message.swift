@@ -198,6 +198,22 @@ extension WeChatError {
                     zh: "请在微信后台查看接口权限，并从 tickets 中去掉不支持的类型"
                 ) + .howToChange(app: appid, option: "--tickets")
             )
+        case .tokenAPIForbidden:
+            Message(
+                code: "api-forbidden",
+                severity: .critical,
+                summary: Localized(en: "the account may not use this token API", zh: "账号无权调用这个获取 token 的接口"),
+                advice: Localized(
+                    en: """
+                        check its permissions in WeChat's console. If it lacks only stable_token, stop all other \
+                        programs that fetch its token and set api: classic. If it only logs users in, set api: none
+                        """,
+                    zh: """
+                        请在微信后台查看接口权限。如果只是不支持 stable_token，请先停掉其他获取 token 的程序，\
+                        再改用 api: classic；只做用户登录的应用请改用 api: none
+                        """
+                ) + .howToChange(app: appid, option: "--api")
+            )
         case .thirdPartyPlatform:
             Message(
                 code: "third-party-platform",

@@ -60,6 +60,34 @@ import Testing
         }
     }
 
+    /// That user could swap a temporary directory for a link, and so make root write anywhere.
+    @Test(arguments: ["61001", "root"])
+    func `a check as root writes nothing in or below the service's directory`(owner: String) async throws {
+        try await Machine.with { machine in
+            try await prepare(machine)
+            try await machine.run("mkdir state && chown \(owner) state && touch --date @1 state").checked()
+
+            try await machine.run("WXKEEPER_STATE=state \(check)").checked()
+
+            #expect(try await machine.run("stat --printf %Y state").output == "1")
+        }
+    }
+
+    @Test(arguments: ["registry", "secret"])
+    func `a state file that belongs to root is not blamed on the cluster's secret`(name: String) async throws {
+        try await Machine.with { machine in
+            try await prepare(machine)
+            try await machine.run("mkdir state && echo encrypted >state/registry && chown -R 61001 state").checked()
+            try await machine.run("install --mode 600 key state/\(name)").checked()
+
+            for command in [check, "./wxkeeper serve --config a.yaml"] {
+                let result = try await machine.run("WXKEEPER_STATE=state \(asService) \(command)")
+                #expect(result.errors.contains("chown"), "\(command)")
+                #expect(!result.errors.contains("cluster.secret"), "\(command)")
+            }
+        }
+    }
+
     @Test func `another user cannot reload even if the directories are world-readable`() async throws {
         try await Machine.with { machine in
             let node = try await serve(machine)

@@ -50,6 +50,7 @@ import WeChatSimulator
             let result = try await machine.run("WXKEEPER_LISTEN=\(taken) wxkeeper serve --config a.yaml")
 
             #expect(result.errors.contains("cannot listen on \(taken): address already in use"))
+            #expect(result.errors.contains("node.listen (WXKEEPER_LISTEN)"))
             #expect(!result.errors.contains("took-lease"))
             #expect(machine.wechat.calls.isEmpty)
         }

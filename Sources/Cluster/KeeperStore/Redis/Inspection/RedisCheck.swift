@@ -122,12 +122,14 @@ struct RedisCheck {
     }
 
     func isSubscriptionDenied() async -> Bool {
+        let earliestTimeout = ContinuousClock.now + RedisConnection.timeout
         do {
             try await runner.subscribeToHints {}
             return false
         } catch {
-            // twemproxy closes the connection instead of replying, which the client reports as a timeout.
-            return error.isDenial || error == .timedOut
+            // twemproxy closes the connection instead of replying, which the client reports as an early timeout.
+            let wasClosed = error == .timedOut && .now < earliestTimeout
+            return error.isDenial || wasClosed
         }
     }
 
