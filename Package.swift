@@ -36,9 +36,11 @@ if isMeasuringCoverage {
 extension Target.Dependency {
     static let argumentParser: Self = .product(name: "ArgumentParser", package: "swift-argument-parser")
     static let grdb: Self = .product(name: "GRDB", package: "GRDB.swift")
+    static let heap: Self = .product(name: "HeapModule", package: "swift-collections")
     static let httpTypes: Self = .product(name: "HTTPTypes", package: "swift-http-types")
     static let hummingbird: Self = .product(name: "Hummingbird", package: "hummingbird")
     static let hummingbirdCore: Self = .product(name: "HummingbirdCore", package: "hummingbird")
+    static let inMemoryLogging: Self = .product(name: "InMemoryLogging", package: "swift-log")
     static let logging: Self = .product(name: "Logging", package: "swift-log")
     static let nioCore: Self = .product(name: "NIOCore", package: "swift-nio")
     static let nioEmbedded: Self = .product(name: "NIOEmbedded", package: "swift-nio")
@@ -49,6 +51,7 @@ extension Target.Dependency {
     static let nioPosix: Self = .product(name: "NIOPosix", package: "swift-nio")
     static let nioSSL: Self = .product(name: "NIOSSL", package: "swift-nio-ssl")
     static let nioTLS: Self = .product(name: "NIOTLS", package: "swift-nio")
+    static let orderedCollections: Self = .product(name: "OrderedCollections", package: "swift-collections")
     static let serviceLifecycle: Self = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
     static let subprocess: Self = .product(name: "Subprocess", package: "swift-subprocess")
     static let systemPackage: Self = .product(name: "SystemPackage", package: "swift-system")
@@ -64,6 +67,7 @@ let package = Package(
     // These versions are exact, but those of indirect dependencies are not. Each release publishes its lock file.
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
         .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0", traits: []),
         .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
@@ -90,7 +94,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         .systemLibrary(name: "CHiredis", providers: [.apt(["libhiredis-dev"])]),
         .systemLibrary(name: "CLibYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CLinux"),
-        .target(name: "Basics", dependencies: ["CCrypto"]),
+        .target(name: "Basics", dependencies: ["CCrypto", .orderedCollections]),
         .target(name: "Certificates", dependencies: ["Basics", "CCrypto", .nioCore, .nioSSL]),
         .target(name: "CurlClient", dependencies: ["Basics", "CCurl"]),
         .target(name: "Threads", dependencies: ["CLinux", .nioCore, .nioPosix]),
@@ -102,7 +106,7 @@ let folders: KeyValuePairs<String, [Target]> = [
 
     // The core, which decides about the lease and the tokens, and has the plain values that all other modules use.
     "Sources/Cluster": [
-        .target(name: "KeeperCore", dependencies: ["Basics"])
+        .target(name: "KeeperCore", dependencies: ["Basics", .heap])
     ],
 
     // The platform, which the cluster and the features share.
@@ -192,7 +196,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             dependencies: [
                 "Alarms", "Basics", "CallLog", "CurlClient", "HTTPServer", "KeeperConfiguration", "KeeperCore",
                 "KeeperNode", "Localization", "Storage", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore,
-                .logging, .nioCore, .nioPosix,
+                .logging, .nioCore, .nioPosix, .systemPackage,
             ]
         ),
         .target(
@@ -269,7 +273,7 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "Admin", "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "CLinux", "CurlClient", "Drills",
                 "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
                 "KeeperServer", "KeeperStore", "Localization", "RedisClient", "Storage", "Threads", "TokenAPI",
-                "WeChatAPI", .argumentParser, .logging, .nioCore, .nioPosix, .serviceLifecycle, .unixSignals,
+                "WeChatAPI", .argumentParser, .logging, .nioCore, .nioPosix, .serviceLifecycle, .systemPackage, .unixSignals,
             ],
             plugins: ["CommitPlugin"]
         ),
@@ -310,7 +314,7 @@ let folders: KeyValuePairs<String, [Target]> = [
 
     // Tests.
     "Tests/Support": [
-        .target(name: "TestSupport", dependencies: ["ClusterLab", .logging]),
+        .target(name: "TestSupport", dependencies: ["ClusterLab", .inMemoryLogging, .logging]),
         // Fixtures that several test targets share. They are test targets too, so that they can use `@testable`.
         .testTarget(name: "NodeFixtures", dependencies: ["Basics", "KeeperConfiguration", "KeeperCore"]),
         .testTarget(

@@ -70,9 +70,9 @@ import Testing
     }
 
     /// Without Foundation, Dispatch and Glibc, the core cannot do any I/O.
-    @Test func `the core imports only Basics`() async throws {
+    @Test func `the core imports only Basics and a heap`() async throws {
         let core = try await Target.named("KeeperCore")
-        #expect(try core.imports().isSubset(of: ["Basics"]))
+        #expect(try core.imports().isSubset(of: ["Basics", "HeapModule"]))
     }
 
     private func expectNoDependency(of target: Target, on others: [Target]) {

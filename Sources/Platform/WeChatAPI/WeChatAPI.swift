@@ -140,6 +140,13 @@ package struct WeChatAPI: Sendable {
 
     // MARK: Requests
 
+    private struct StableTokenRequest: Encodable {
+        let grantType = "client_credential"
+        let appid: String
+        let secret: String
+        let forceRefresh: Bool
+    }
+
     private func send(
         for app: App,
         before deadline: ContinuousClock.Instant,
@@ -173,15 +180,12 @@ package struct WeChatAPI: Sendable {
                 at: server
             )
         case .stable, .stableForced:
-            let body = """
-                {"grant_type":"client_credential","appid":\(JSON.quoted(appid)),"secret":\(JSON.quoted(secret)),\
-                "force_refresh":\(kind == .stableForced)}
-                """
+            let body = StableTokenRequest(appid: appid, secret: secret, forceRefresh: kind == .stableForced)
             return CurlRequest(
                 server.appending(path: "/cgi-bin/stable_token"),
                 method: "POST",
                 headers: ["Content-Type": "application/json"],
-                body: Array(body.utf8)
+                body: JSON.encode(body, snakeCase: true)
             )
         case .wecom:
             return get("/cgi-bin/gettoken", ["corpid": app.corporation ?? appid, "corpsecret": secret], at: server)

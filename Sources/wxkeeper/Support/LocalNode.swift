@@ -4,6 +4,8 @@ import Glibc
 import KeeperConfiguration
 import KeeperCore
 import NIOCore
+import Storage
+import SystemPackage
 
 /// The running node that owns a state directory, which is the only server that may be sent the keys in it.
 ///
@@ -23,12 +25,10 @@ struct LocalNode {
     /// Returns nil unless the node is running.
     init?(stateDirectory: String) {
         let path = Self.path(in: stateDirectory)
-        // SAFETY: `open` only reads the path and does not retain it.
-        let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { return nil }
-        defer { close(descriptor) }
+        guard let file = try? FileDescriptor.openPrivate(path, .readOnly) else { return nil }
+        defer { try? file.close() }
 
-        let isLocked = flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK
+        let isLocked = flock(file.rawValue, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK
         guard isLocked, let contents = FileManager.default.contents(atPath: path) else { return nil }
         guard let announcement = try? JSON.decode(Announcement.self, from: Array(contents)) else { return nil }
         guard let address = HostPort(announcement.address) else { return nil }
@@ -39,7 +39,7 @@ struct LocalNode {
     /// Records that this process is listening, until the returned descriptor is closed.
     ///
     /// If the file cannot be written, this returns nil and the commands ask for a key.
-    static func announce(_ node: NodeSettings, configurationFile: String?) -> Int32? {
+    static func announce(_ node: NodeSettings, configurationFile: String?) -> FileDescriptor? {
         let resolved = try? SocketAddress.makeAddressResolvingHost(node.listen.host, port: node.listen.port)
         guard let host = resolved?.ipAddress else { return nil }
         let announcement = Announcement(
@@ -49,12 +49,11 @@ struct LocalNode {
             configurationFile: ReloadSocket.identity(ofFile: configurationFile)
         )
 
-        // SAFETY: `open` only reads the path and does not retain it.
-        let descriptor = unsafe open(path(in: node.state), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { return nil }
-        _ = Terminal.write(String(utf8: JSON.encode(announcement)), to: descriptor)
-        flock(descriptor, LOCK_EX)
-        return descriptor
+        let file = try? FileDescriptor.openPrivate(path(in: node.state), .writeOnly, options: [.create, .truncate])
+        guard let file else { return nil }
+        _ = try? file.writeAll(JSON.encode(announcement))
+        flock(file.rawValue, LOCK_EX)
+        return file
     }
 
     /// Whether this is the port of `node.listen` or `node.public`.

@@ -2,6 +2,7 @@ import Basics
 import FoundationEssentials
 import Glibc
 import Storage
+import SystemPackage
 
 /// Files that only their owner can read.
 enum PrivateFile {
@@ -10,27 +11,24 @@ enum PrivateFile {
     /// The write is atomic and never overwrites a file. We write a temporary file and then hard-link it into place,
     /// which fails if the path already exists.
     static func create(at path: String, text: String) throws(CommandError) {
+        // SAFETY: The system calls here only read the paths and do not retain them.
+        let temporaryPath = "\(path).\(Crypto.randomBytes(4).hex)"
+        defer { unsafe unlink(temporaryPath) }
+
         do {
             try FileManager.default.createDirectory(
                 at: URL(filePath: path).deletingLastPathComponent(),
                 withIntermediateDirectories: true,
                 attributes: [.posixPermissions: 0o700]
             )
+            let file = try FileDescriptor.openPrivate(temporaryPath, .writeOnly, options: [.create, .exclusiveCreate])
+            try file.closeAfter {
+                try file.writeAll("\(text)\n".utf8)
+                guard fsync(file.rawValue) == 0 else { throw Errno(rawValue: errno) }
+            }
         } catch {
             throw .cannotWrite(path, code: error.errnoValue)
         }
-
-        // SAFETY: The system calls here only read the paths and do not retain them.
-        let temporaryPath = "\(path).\(Crypto.randomBytes(4).hex)"
-        let descriptor = unsafe open(temporaryPath, O_WRONLY | O_CREAT | O_EXCL, 0o600)
-        guard descriptor >= 0 else { throw .cannotWrite(path) }
-        defer {
-            close(descriptor)
-            unsafe unlink(temporaryPath)
-        }
-
-        guard Terminal.write(text + "\n", to: descriptor) else { throw .cannotWrite(path) }
-        guard fsync(descriptor) == 0 else { throw .cannotWrite(path) }
 
         if unsafe link(temporaryPath, path) == 0 { return }
         guard errno != EEXIST else { throw .cannotWrite(path) }

@@ -5,6 +5,7 @@ import KeeperCore
 import KeeperStore
 import Localization
 import Storage
+import SystemPackage
 import WeChatAPI
 
 /// An error that is printed to standard error before the command exits.
@@ -32,9 +33,7 @@ struct CommandError: Error {
 
     /// Creates an error for a failed write, using `errno` by default.
     static func cannotWrite(_ path: String, code: Int32 = errno) -> CommandError {
-        // SAFETY: `strerror` returns a null-terminated string. We copy it immediately.
-        let reason = unsafe String(cString: strerror(code))
-        return CommandError(.failed, CommandPhrase.cannotWrite(path, reason: reason))
+        CommandError(.failed, CommandPhrase.cannotWrite(path, reason: Errno(rawValue: code).description))
     }
 }
 

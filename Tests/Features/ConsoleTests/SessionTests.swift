@@ -74,7 +74,8 @@ import Testing
     @Test func `scripts and other sites cannot use the cookie`() async throws {
         try await TestServer.with(configuration) { node in
             let login = try await node.post("/login", #"{"key":"root-key"}"#, headers: [json])
-            #expect(login.header("Set-Cookie")?.hasSuffix("; HttpOnly; SameSite=Strict") == true)
+            let attributes = login.header("Set-Cookie")?.split(separator: "; ").dropFirst().sorted()
+            #expect(attributes == ["HttpOnly", "Max-Age=43200", "SameSite=Strict"])
             let (cookie, proof) = try await logIn(as: "root", at: node)
 
             let crossOrigin = [proof, cookie, json, "Origin: http://localhost:8080"]
@@ -92,7 +93,7 @@ import Testing
                 headers: [json, "X-Forwarded-Proto: https"]
             )
 
-            #expect(login.header("Set-Cookie")?.hasSuffix("; Secure") == true)
+            #expect(login.header("Set-Cookie")?.contains("; Secure") == true)
         }
     }
 

@@ -25,8 +25,13 @@ struct TimeTests {
         #expect(Date(rfc3339: date.rfc3339(utcOffset: utcOffset)) == date)
     }
 
-    @Test(arguments: ["2023-02-30T00:00:00Z", "2023-11-15T06:13:20", ""])
-    func `a timestamp needs a time zone and a valid date`(text: String) {
+    @Test(arguments: ["2023-02-30", "2023-2-3", "2023-02-03T00:00:00Z", "999999-1-1", "9999999999", ""])
+    func `a day must exist and be written in full`(text: String) {
+        #expect(Date(day: text) == nil)
+    }
+
+    @Test(arguments: ["2023-11-15T06:13:20", ""])
+    func `a timestamp needs a time zone`(text: String) {
         #expect(Date(rfc3339: text) == nil)
     }
 }

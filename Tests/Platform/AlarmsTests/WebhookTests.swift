@@ -108,7 +108,8 @@ import Testing
         let request = webhook.request(for: oneAlarm, at: signingTime)
 
         let signature = "s3Va4ru9IQUY6HTJcYx7OEVyXl0V0S/y32v4ZbfOHCI="
-        #expect(String(utf8: request.body).hasPrefix(#"{"timestamp":"1700000000","sign":"\#(signature)","#))
+        let ending = #""msg_type":"text","sign":"\#(signature)","timestamp":"1700000000"}"#
+        #expect(String(utf8: request.body).hasSuffix(ending))
     }
 
     @Test func `combining marks in a webhook's response do not hide its errcode`() throws {

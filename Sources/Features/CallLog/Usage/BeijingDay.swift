@@ -39,7 +39,7 @@ extension BeijingDay {
 
     /// Parses a date such as `2027-01-31`, or returns nil for any other format.
     package init?(_ text: String) {
-        guard let midnight = Date(rfc3339: text.printable(limit: 10) + "T00:00:00Z") else { return nil }
+        guard let midnight = Date(day: text) else { return nil }
         self.init(number: Int(midnight.timeIntervalSince1970 / 86_400))
     }
 }

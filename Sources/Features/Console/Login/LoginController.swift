@@ -30,9 +30,9 @@ struct LoginController: Sendable {
 
         // Browsers send a cookie to every port of the host, so bind it to a value that only the console has.
         let proof = Crypto.randomBytes(16).hex
-        let cookie = sessions.issue(to: holder, proof: proof, at: Date.now.unixSeconds)
+        let session = sessions.issue(to: holder, proof: proof, at: Date.now.unixSeconds)
         var response = Response(json: ["client": id, "proof": proof])
-        response.headers[.setCookie] = header(cookie, maxAge: Sessions.lifetimeSeconds, for: request, context)
+        response.setCookie(cookie(session, maxAge: Sessions.lifetimeSeconds, for: request, context))
         return response
     }
 
@@ -42,7 +42,7 @@ struct LoginController: Sendable {
     func logOut(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         try rejectCrossSite(request)
         var response = Response(json: [String: String]())
-        response.headers[.setCookie] = header("", maxAge: 0, for: request, context)
+        response.setCookie(cookie("", maxAge: 0, for: request, context))
         return response
     }
 
@@ -50,12 +50,11 @@ struct LoginController: Sendable {
         if request.initiator == .otherSite { throw APIError(.forbidden, .crossSite) }
     }
 
-    /// Builds the `Set-Cookie` value.
+    /// Builds the session cookie.
     ///
     /// `Path` is omitted so that it defaults to the console's directory, even if a proxy adds a prefix.
-    private func header(_ value: String, maxAge: Int, for request: Request, _ context: RouteContext) -> String {
-        let header = "\(Sessions.cookieName)=\(value); Max-Age=\(maxAge); HttpOnly; SameSite=Strict"
-        return isOverTLS(request, context) ? header + "; Secure" : header
+    private func cookie(_ value: String, maxAge: Int, for request: Request, _ context: RouteContext) -> Cookie {
+        Cookie(name: Sessions.cookieName, value: value, maxAge: maxAge, secure: isOverTLS(request, context), httpOnly: true, sameSite: .strict)
     }
 
     /// Whether the browser is using TLS.

@@ -4,6 +4,7 @@ import Localization
 import NIOCore
 import NIOPosix
 import Synchronization
+import SystemPackage
 
 /// Manages the disk space for the copies of all uploads in flight.
 ///
@@ -75,14 +76,8 @@ extension Spool {
             reservedBytes.add(bytes.count, ordering: .relaxed)
 
             try await spool.onDisk { [descriptor] in
-                guard Self.diskHasRoom(for: bytes.count, in: descriptor) else {
-                    throw IOError(errnoCode: ENOSPC, reason: "write")
-                }
-                // SAFETY: `write` reads no more than the array holds, and keeps no pointer to it.
-                let writtenCount = unsafe write(descriptor, bytes, bytes.count)
-                guard writtenCount == bytes.count else {
-                    throw IOError(errnoCode: writtenCount < 0 ? errno : ENOSPC, reason: "write")
-                }
+                guard Self.diskHasRoom(for: bytes.count, in: descriptor) else { throw Errno.noSpace }
+                try FileDescriptor(rawValue: descriptor).writeAll(bytes)
             }
         }
 

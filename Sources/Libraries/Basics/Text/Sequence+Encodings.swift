@@ -17,15 +17,7 @@ extension Sequence<UInt8> {
 
     /// The bytes encoded as unpadded Base64URL (RFC 4648, section 5).
     package var base64URL: String {
-        let characters = Data(self).base64EncodedString().compactMap { character -> Character? in
-            switch character {
-            case "+": "-"
-            case "/": "_"
-            case "=": nil
-            default: character
-            }
-        }
-        return String(characters)
+        Data(self).base64EncodedString(options: [.base64URLAlphabet, .omitPaddingCharacter])
     }
 }
 

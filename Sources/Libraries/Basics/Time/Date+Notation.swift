@@ -4,23 +4,18 @@ import Glibc
 extension Date {
     /// Parses a timestamp such as `2026-01-31T08:00:00+08:00` or `2026-01-31T00:00:00.25Z`.
     ///
-    /// Returns nil if the time zone is missing or the date is invalid.
+    /// Returns nil if the time zone is missing. It is lenient otherwise, so use it only for timestamps that we wrote.
     package init?(rfc3339 text: String) {
-        let pattern =
-            #/
-            (?<time> \d{4}-\d\d-\d\d T \d\d:\d\d:\d\d)
-            (?<fraction> \.\d+)?
-            (?: Z | (?<sign> [+-]) (?<hours> [01]\d) : (?<minutes> [0-5]\d))
-            /#
-        guard let match = text.wholeMatch(of: pattern.asciiOnlyDigits()) else { return nil }
+        try? self.init(text, strategy: .iso8601)
+    }
 
-        // Foundation rolls February 30 over into March, so check that the date round-trips.
-        guard let timeInUTC = try? Date("\(match.time)Z", strategy: .iso8601) else { return nil }
-        guard timeInUTC.rfc3339().hasPrefix(match.time) else { return nil }
-
-        let distanceFromUTC = Self.number(match.hours) * 3600 + Self.number(match.minutes) * 60
-        let utcOffset = match.sign == "-" ? -distanceFromUTC : distanceFromUTC
-        self = timeInUTC.addingTimeInterval(Self.number(match.fraction) - utcOffset)
+    /// Returns the start of a day such as `2026-01-31` in UTC, or nil if the text is not exactly a valid day.
+    package init?(day: String) {
+        let midnight = day + "T00:00:00Z"
+        // Foundation rolls February 30 over into March and ignores trailing text, so check that the date round-trips.
+        guard day.utf8.count == "YYYY-MM-DD".utf8.count, let date = Date(rfc3339: midnight) else { return nil }
+        guard date.rfc3339(withMilliseconds: false) == midnight else { return nil }
+        self = date
     }
 
     /// Returns a timestamp such as `2026-01-31T08:00:00.250+08:00`.
@@ -59,10 +54,5 @@ extension Date {
         var parts = unsafe tm()
         unsafe localtime_r(&seconds, &parts)
         return unsafe parts.tm_gmtoff
-    }
-
-    /// Parses an optional capture group, defaulting to zero.
-    private static func number(_ digits: Substring?) -> Double {
-        digits.flatMap { Double($0) } ?? 0
     }
 }

@@ -15,6 +15,18 @@ package struct Webhook: Sendable {
         package let response: String
     }
 
+    private struct TextMessage: Encodable {
+        let msgtype = "text"
+        let text: [String: String]
+    }
+
+    private struct FeishuMessage: Encodable {
+        let msgType = "text"
+        let content: [String: String]
+        var timestamp: String?
+        var sign: String?
+    }
+
     private static let timeout = Duration.seconds(5)
     private static let maxResponseBytes = 1 << 20
     /// Shorter parts of a bot's URL are words such as `send`, not keys.
@@ -70,9 +82,7 @@ package struct Webhook: Sendable {
             url = signedForDingTalk(url, at: unixSeconds)
             body = textMessage(of: batch)
         case .feishu:
-            let signature = feishuSignatureMembers(at: unixSeconds)
-            let text = JSON.quoted(formatter.text(of: batch))
-            body = Array(#"{\#(signature)"msg_type":"text","content":{"text":\#(text)}}"#.utf8)
+            body = feishuMessage(of: batch, at: unixSeconds)
         }
 
         let headers = ["Content-Type": "application/json; charset=utf-8"]
@@ -140,8 +150,7 @@ package struct Webhook: Sendable {
 
     /// Builds the request body for WeCom and DingTalk bots.
     private func textMessage(of batch: AlarmFormatter.Batch) -> [UInt8] {
-        let text = JSON.quoted(formatter.text(of: batch))
-        return Array(#"{"msgtype":"text","text":{"content":\#(text)}}"#.utf8)
+        JSON.encode(TextMessage(text: ["content": formatter.text(of: batch)]))
     }
 
     /// DingTalk signs "milliseconds\nsecret" with the secret, and expects the signature in the query.
@@ -153,9 +162,12 @@ package struct Webhook: Sendable {
     }
 
     /// Feishu signs an empty message with the key "seconds\nsecret", and expects the signature in the body.
-    private func feishuSignatureMembers(at unixSeconds: Int) -> String {
-        guard let secret = settings.secret?.reveal() else { return "" }
-        let signature = Data(Crypto.hmac([], key: "\(unixSeconds)\n\(secret)".utf8))
-        return #""timestamp":"\#(unixSeconds)","sign":"\#(signature.base64EncodedString())","#
+    private func feishuMessage(of batch: AlarmFormatter.Batch, at unixSeconds: Int) -> [UInt8] {
+        var message = FeishuMessage(content: ["text": formatter.text(of: batch)])
+        if let secret = settings.secret?.reveal() {
+            message.timestamp = String(unixSeconds)
+            message.sign = Data(Crypto.hmac([], key: "\(unixSeconds)\n\(secret)".utf8)).base64EncodedString()
+        }
+        return JSON.encode(message, snakeCase: true)
     }
 }

@@ -15,7 +15,7 @@ import NIOTLS
 /// never reads can therefore tie up at most one response.
 ///
 /// If a caller pipelines a request behind one that is still in progress, it gets the first response and the connection
-/// closes. NIO's `HTTPServerPipelineHandler` would instead queue all such requests in memory.
+/// closes. NIO's `HTTPServerPipelineHandler` would instead stop reading, and serve those requests afterwards.
 final class ExchangeHandler: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias InboundOut = HTTPServerRequestPart

@@ -3,7 +3,7 @@ import NIOCore
 
 /// A JSON object without nested values, whose members keep the order in which they are added.
 ///
-/// Read responses use this because `JSONEncoder` would cost more than the rest of the request combined.
+/// Read responses use this because `JSONEncoder` cannot keep WeChat's order of members.
 package struct FlatJSON: Equatable, Sendable {
     private enum Value: Equatable {
         case text(String)

@@ -78,7 +78,7 @@ extension ConfigNode {
     /// Reads a date such as `2027-01-31`, and returns the end of that day (UTC) as a Unix timestamp.
     func endOfDay() -> Int? {
         read(.date) { day in
-            guard let start = Date(rfc3339: day + "T00:00:00Z") else { return nil }
+            guard let start = Date(day: day) else { return nil }
             return Int(start.timeIntervalSince1970) + 86_400
         }
     }

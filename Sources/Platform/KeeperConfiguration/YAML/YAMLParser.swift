@@ -2,7 +2,7 @@ import CLibYAML
 
 /// Builds a `YAML` tree from libyaml's events.
 ///
-/// We do not use Yams: it does not bound the size of its tree, and its errors quote lines that may contain a secret.
+/// We do not use Yams: it bounds neither the size of its tree nor aliases, and cannot stop early.
 @safe final class YAMLParser {
     struct Failure: Error {
         var line: Int?

@@ -6,6 +6,7 @@ package import KeeperCore
 import NIOCore
 import NIOPosix
 import Synchronization
+import SystemPackage
 import Threads
 
 /// An SQLite file in a node's state directory.
@@ -59,8 +60,8 @@ package final class NodeDatabase: Sendable {
     }
 
     private struct FileID: Equatable {
-        let device: dev_t
-        let inode: ino_t
+        let device: DeviceID
+        let inode: Inode
     }
 
     private let directory: String
@@ -159,7 +160,7 @@ package final class NodeDatabase: Sendable {
         try await perform {
             try self.connection().inDatabase { db in
                 try db.checkpoint(.truncate)
-                let fileBytes = Self.status(of: self.path)?.st_size ?? 0
+                let fileBytes = Self.status(of: self.path)?.size ?? 0
                 guard fileBytes <= Self.maxRebuildBytes, !self.hasRebuilt.load(ordering: .relaxed) else { return }
 
                 try self.requireFreeSpace()
@@ -204,7 +205,7 @@ package final class NodeDatabase: Sendable {
             throw StoreError.closed
         case .unopened:
             // SQLite would mistake a truncated file for a new one.
-            if Self.status(of: path)?.st_size == 0 {
+            if Self.status(of: path)?.size == 0 {
                 setAside()
             }
             let connection = try openFile()
@@ -224,7 +225,7 @@ package final class NodeDatabase: Sendable {
         }
         defer {
             // If SQLite could not write to the new file, the next attempt would mistake it for a truncated one.
-            if Self.status(of: path)?.st_size == 0 {
+            if Self.status(of: path)?.size == 0 {
                 try? FileManager.default.removeItem(atPath: path)
             }
         }
@@ -244,10 +245,11 @@ package final class NodeDatabase: Sendable {
     /// SQLite's auxiliary files inherit this mode.
     private func createEmptyFile(at path: String) throws(StoreError) {
         try requireFreeSpace()
-        // SAFETY: C reads the path only during the call.
-        let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw .file(path) }
-        Glibc.close(descriptor)
+        do {
+            try FileDescriptor.openPrivate(path, .writeOnly, options: [.create, .truncate]).close()
+        } catch {
+            throw .file(path, code: error.errnoValue)
+        }
     }
 
     private func requireFreeSpace(plus extraBytes: Int = 0) throws(StoreError) {
@@ -269,13 +271,11 @@ package final class NodeDatabase: Sendable {
 
     /// Identifies the files currently at the database and WAL paths.
     private var fileIDs: [FileID?] {
-        [path, path + "-wal"].map { Self.status(of: $0).map { FileID(device: $0.st_dev, inode: $0.st_ino) } }
+        [path, path + "-wal"].map { Self.status(of: $0).map { FileID(device: $0.deviceID, inode: $0.inode) } }
     }
 
-    private static func status(of path: String) -> stat? {
-        var status = stat()
-        // SAFETY: `stat` reads the path and fills the struct, and keeps no pointer to either.
-        return unsafe stat(path, &status) == 0 ? status : nil
+    private static func status(of path: String) -> Stat? {
+        try? FilePath(path).stat()
     }
 
     /// Writes the open database back to its path if its files have been deleted or replaced.

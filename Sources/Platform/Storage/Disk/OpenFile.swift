@@ -1,7 +1,7 @@
 package import FoundationEssentials
 import Glibc
 package import KeeperCore
-import SystemPackage
+package import SystemPackage
 
 /// A file descriptor wrapper for locking and durable writes, which `FileManager` does not support.
 ///
@@ -9,11 +9,12 @@ import SystemPackage
 package struct OpenFile: ~Copyable {
     private let descriptor: Int32
 
-    private init(_ path: String, flags: Int32) throws(StoreError) {
-        // SAFETY: C reads the path only during the call.
-        let descriptor = unsafe open(path, flags | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw .file(path) }
-        self.descriptor = descriptor
+    private init(_ path: String, _ mode: FileDescriptor.AccessMode, options: FileDescriptor.OpenOptions = []) throws(StoreError) {
+        do {
+            descriptor = try FileDescriptor.openPrivate(path, mode, options: options).rawValue
+        } catch {
+            throw .file(path, code: error.errnoValue)
+        }
     }
 
     deinit {
@@ -35,7 +36,7 @@ package struct OpenFile: ~Copyable {
 
     /// Opens or creates a file and locks it, failing immediately if another process holds the lock.
     static func lock(_ name: String, in directory: String) throws(StoreError) -> OpenFile {
-        let file = try OpenFile("\(directory)/\(name)", flags: O_RDWR | O_CREAT)
+        let file = try OpenFile("\(directory)/\(name)", .readWrite, options: .create)
         guard flock(file.descriptor, LOCK_EX | LOCK_NB) == 0 else {
             let isHeldElsewhere = errno == EWOULDBLOCK
             throw isHeldElsewhere ? .rejected(.file(.locked, path: directory)) : .file(directory, reason: .cannotLock)
@@ -47,7 +48,7 @@ package struct OpenFile: ~Copyable {
     ///
     /// A running node takes one briefly when it creates or closes the database, so this waits up to five seconds.
     static func checkUnlocked(_ path: String) async throws(StoreError) {
-        let file = try OpenFile(path, flags: O_RDWR)
+        let file = try OpenFile(path, .readWrite)
         var attemptsLeft = 50
         while lockf(file.descriptor, F_TEST, 0) != 0 {
             guard attemptsLeft > 0 else { throw .file(path, reason: .cannotLock) }
@@ -75,7 +76,7 @@ package struct OpenFile: ~Copyable {
         unsafe unlink(temporaryPath)
         defer { unsafe unlink(temporaryPath) }
 
-        let temporary = try OpenFile(temporaryPath, flags: O_WRONLY | O_CREAT | O_EXCL)
+        let temporary = try OpenFile(temporaryPath, .writeOnly, options: [.create, .exclusiveCreate])
         do {
             try FileDescriptor(rawValue: temporary.descriptor).writeAll(bytes)
         } catch {
@@ -88,12 +89,21 @@ package struct OpenFile: ~Copyable {
 
         // The rename survives a power failure only after the directory is synced. Some file systems do not support
         // that.
-        _ = try? OpenFile(directory, flags: O_RDONLY).sync()
+        _ = try? OpenFile(directory, .readOnly).sync()
     }
 
     /// Returns false on failure, with the reason in `errno`.
     private func sync() -> Bool {
         fsync(descriptor) == 0
+    }
+}
+
+extension FileDescriptor {
+    /// Opens a file that child processes do not inherit and, if it is new, that only the current user can access.
+    ///
+    /// - Throws: An `Errno`.
+    package static func openPrivate(_ path: String, _ mode: AccessMode, options: OpenOptions = []) throws -> Self {
+        try open(FilePath(path), mode, options: options.union(.closeOnExec), permissions: .ownerReadWrite)
     }
 }
 

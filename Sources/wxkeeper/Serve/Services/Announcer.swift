@@ -1,7 +1,7 @@
-import Glibc
 import KeeperConfiguration
 import ServiceLifecycle
 import Synchronization
+import SystemPackage
 
 /// Announces the node's address to local commands until just before the port closes.
 ///
@@ -9,7 +9,7 @@ import Synchronization
 final class Announcer: Service {
     private enum State {
         case starting
-        case announced(descriptor: Int32)
+        case announced(descriptor: FileDescriptor)
         case withdrawn
     }
 
@@ -40,7 +40,7 @@ final class Announcer: Service {
         try await gracefulShutdown()
         state.withLock { state in
             if case .announced(let descriptor) = state {
-                close(descriptor)
+                try? descriptor.close()
             }
             state = .withdrawn
         }
