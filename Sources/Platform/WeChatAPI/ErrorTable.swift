@@ -4,6 +4,9 @@ import KeeperCore
 ///
 /// Only the codes are used, because WeChat's messages differ between endpoints. For an app that has had a token, the
 /// core shortens the long pauses to `Schedule.maxRenewalPause`.
+///
+/// - WeChat's codes: https://developers.weixin.qq.com/doc/oplatform/Return_codes/Return_code_descriptions_new.html
+/// - WeCom's codes: https://developer.work.weixin.qq.com/document/path/90313
 enum ErrorTable {
     struct Entry {
         let kind: WeChatError.Kind

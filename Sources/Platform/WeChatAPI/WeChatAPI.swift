@@ -29,6 +29,12 @@ package struct WeChatAPI: Sendable {
     ///
     /// Once the request has been sent, WeChat may have replaced the token. From then on, anything other than a usable
     /// credential or a clear rejection is `unknown`.
+    ///
+    /// - Classic: https://developers.weixin.qq.com/miniprogram/dev/server/API/mp-access-token/api_getaccesstoken.html
+    /// - Stable: https://developers.weixin.qq.com/doc/service/api/base/api_getstableaccesstoken
+    /// - Tickets: https://developers.weixin.qq.com/doc/service/api/invoice/auth/api_getticket.html
+    /// - WeCom's tokens: https://developer.work.weixin.qq.com/document/path/91039
+    /// - WeCom's tickets: https://developer.work.weixin.qq.com/document/path/96909
     package func fetch(_ app: App, _ kind: CallKind, before deadline: ContinuousClock.Instant) async -> CallOutcome {
         do {
             let response = try await send(for: app, before: deadline, rotates: kind.rotates) { server in

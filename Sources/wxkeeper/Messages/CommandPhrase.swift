@@ -99,13 +99,13 @@ package enum CommandPhrase {
     }
 
     package static func addressInUse(key: String) -> Localized {
-        let variable = key == "node.listen" ? "WXKEEPER_LISTEN" : nil
+        let variable = key == "node.listen" ? "WXKEEPER_LISTEN" : "WXKEEPER_PUBLIC"
         return Localized(
             en: """
                 address already in use; find the program with `ss -ltnp`, or choose another port in \
-                \(key)\(optional: variable, prefix: " (", suffix: ")")
+                \(key) (\(variable))
                 """,
-            zh: "端口已被占用。可以用 `ss -ltnp` 查看占用的程序，或修改 \(key)\(optional: variable, prefix: "（", suffix: "）")"
+            zh: "端口已被占用。可以用 `ss -ltnp` 查看占用的程序，或修改 \(key)（\(variable)）"
         )
     }
 

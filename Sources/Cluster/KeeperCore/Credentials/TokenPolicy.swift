@@ -1,4 +1,10 @@
 /// Everything that the core does differently for classic tokens, stable tokens, WeCom tokens and tickets.
+///
+/// The sources are below, and docs/reference/guarantees.md#about-wechat says how certain each premise is.
+/// - Classic: https://developers.weixin.qq.com/doc/oplatform/developers/dev/AccessToken.html
+/// - Stable: https://developers.weixin.qq.com/doc/service/api/base/api_getstableaccesstoken
+/// - WeCom: https://developer.work.weixin.qq.com/document/path/91039
+/// - A ticket's `expires_in`: https://developers.weixin.qq.com/community/develop/doc/000e0adca68568abb1ab525365b000
 struct TokenPolicy {
     /// When to fetch the next credential.
     ///
