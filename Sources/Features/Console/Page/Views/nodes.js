@@ -2,13 +2,15 @@
 
 import { showForm, showOutcome } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { formatDuration, formatList, formatMessage, timeAgo } from "../Parts/format.js";
+import { formatDuration, formatList, formatMessage, formatNumber, timeAgo } from "../Parts/format.js";
 import { eventList, historyResource } from "../Parts/history.js";
 import { t } from "../Parts/language.js";
 import { canOperate } from "../Parts/permissions.js";
 import { request } from "../Parts/requests.js";
 import { status, statusError } from "../Parts/status.js";
-import { badge, button, card, code, loaded, notice, small, table, viewHeader } from "../Parts/widgets.js";
+import {
+  badge, button, card, code, descriptionList, loaded, notice, small, table, viewHeader,
+} from "../Parts/widgets.js";
 
 export function nodesView() {
   const canStepDown = canOperate() && Boolean(status.leader) && status.nodes.length > 1;
@@ -22,15 +24,47 @@ export function nodesView() {
   ];
 }
 
-/** The overview's first card: each node, whether it gets traffic, and what it cannot reach. */
+/** The overview's first card: each node, whether it gets traffic, and what it cannot reach, then Redis and fetches. */
 export function clusterCard() {
   const title = status.cluster ? t("Cluster", "集群") : t("Single node", "单节点");
-  return card("cluster", title, null, table(members(), node => node.name, [
+  const nodes = table(members(), node => node.name, [
     { title: t("Node", "节点"), cell: nodeNameCell, style: "wide" },
     { title: t("Status", "状态"), cell: nodeBadge },
     { title: t("Traffic", "流量"), cell: trafficCell },
     { title: t("Faults", "故障"), cell: node => faultLines(node).map(line => element("div", line)) },
-  ]));
+  ]);
+  return card("cluster", title, null, nodes, descriptionList(
+    status.cluster && ["Redis", redisState()],
+    [t("WeChat fetches", "向微信获取"), fetchCounts()],
+  ));
+}
+
+function redisState() {
+  const badges = {
+    reachable: badge("healthy", t("Connected", "连接正常")),
+    unreachable: badge("critical", t("Unreachable", "无法连接")),
+    rejecting: badge("critical", t("Rejecting commands", "拒绝执行命令")),
+  };
+  const { name } = status.node;
+  return [badges[status.redis], small(t(`As seen by node ${name}.`, `节点 ${name} 的检测结果。`))];
+}
+
+/** The responding node's own counts. The history covers the whole cluster, but it omits repeated failures. */
+function fetchCounts() {
+  const { counters, leader, node } = status;
+  const succeeded = formatNumber(counters.fetches_succeeded);
+  const failed = formatNumber(counters.fetches_failed);
+  const uptime = formatDuration(node.uptime_seconds);
+  const scope = t(
+    `Tokens and tickets fetched by node ${node.name} since it started ${uptime} ago.`,
+    `仅统计节点 ${node.name} 本次启动以来（${uptime}）获取 token 和 ticket 的次数。`,
+  );
+  const isFollower = Boolean(leader) && leader !== node.name;
+  return [
+    t(`${succeeded} succeeded, `, `成功 ${succeeded} 次，`),
+    element(counters.fetches_failed > 0 ? "b.failed" : "span", t(`${failed} failed`, `失败 ${failed} 次`)),
+    small(scope, isFollower && t(` The leader, ${leader}, does the fetching now.`, `目前由 leader 节点 ${leader} 负责获取。`)),
+  ];
 }
 
 function members() {

@@ -1,6 +1,6 @@
 // The default view: the cluster, and a summary of the last 24 hours.
 
-import { chartLegend, hourlyChart } from "../Parts/chart.js";
+import { chartLegend, hasCalls, hourlyChart } from "../Parts/chart.js";
 import { element, isAbsent } from "../Parts/dom.js";
 import { BEIJING_OFFSET_MS, beijingDay, formatDuration, formatNumber, HOUR_MS, MINUTE_MS } from "../Parts/format.js";
 import { eventList, historyResource, termList } from "../Parts/history.js";
@@ -11,28 +11,55 @@ import { status } from "../Parts/status.js";
 import {
   failedCallsLink, isRead, pathCell, USAGE_MAX_AGE_MS, usageAppCell, usageClientCell, usageKey,
 } from "../Parts/usage.js";
-import { card, empty, loaded, small, sum, table, viewHeader } from "../Parts/widgets.js";
+import { card, loaded, small, sum, table, viewHeader } from "../Parts/widgets.js";
 import { clusterCard } from "./nodes.js";
 
 export function overviewView() {
   const today = resource("today", withQuery("usage", { day: beijingDay(), limit: 500 }), USAGE_MAX_AGE_MS);
   const yesterday = resource("yesterday", withQuery("usage", { day: beijingDay(1), limit: 1 }), MINUTE_MS);
-  const traffic = last24Hours(today, yesterday);
-  const events = historyResource();
-  const chartTitle = t("Calls in the last 24 hours", "最近 24 小时调用量");
-  const changes = loaded(events, data => eventList(data.changes ?? [], 5));
   return [
     viewHeader(t("Overview", "概览")),
     clusterCard(),
-    element("div.tiles", tokenTile(), trafficTiles(traffic.data)),
-    card("chart", chartTitle, chartLegend(), loaded(traffic, hourlyChart)),
-    card("busiest", t("Busiest callers today", "今日调用排行"), null, loaded(today, busiestCallers)),
-    element(
-      "div.columns",
-      card("terms", t("Leader terms", "leader 任期"), null, loaded(events, data => termList(data.terms, 5))),
-      card("changes", t("Recent changes", "最近变更"), null, changes),
-    ),
-    card("rotations", t("Token history", "token 记录"), null, loaded(events, data => eventList(data.rotations, 5))),
+    trafficSummary(last24Hours(today, yesterday), today),
+    historyCards(),
+  ];
+}
+
+/** Leads with gateway calls if there are any, and otherwise with reads. */
+function trafficSummary(traffic, today) {
+  const hours = traffic.data;
+  if (!hours) {
+    const title = t("Usage in the last 24 hours", "最近 24 小时用量");
+    return [element("div.tiles", tokenTile()), card("chart", title, null, loaded(traffic, hourlyChart))];
+  }
+
+  const chartCard = title => card("chart", title, chartLegend(hours), loaded(traffic, hourlyChart));
+  if (hasCalls(hours)) {
+    const calls = today.data.usage.filter(row => !isRead(row));
+    return [
+      element("div.tiles", tokenTile(), callTiles(hours)),
+      chartCard(t("Calls in the last 24 hours", "最近 24 小时调用量")),
+      busiestCard(t("Busiest callers today", "今日调用排行"), t("Calls", "调用次数"), today, calls),
+    ];
+  }
+  return [
+    element("div.tiles", tokenTile(), readsTile(hours)),
+    sum(hours, "reads") > 0 && chartCard(t("Reads in the last 24 hours", "最近 24 小时读取量")),
+    busiestCard(t("Busiest readers today", "今日读取排行"), t("Reads", "读取次数"), today, today.data.usage),
+  ];
+}
+
+function historyCards() {
+  const events = historyResource();
+  const terms = card("terms", t("Leader terms", "leader 任期"), null, loaded(events, data => termList(data.terms, 5)));
+  function eventCard(name, title) {
+    const hasEntries = events.data?.[name]?.length > 0;
+    return hasEntries && card(name, title, null, loaded(events, data => eventList(data[name], 5)));
+  }
+  const changes = eventCard("changes", t("Recent changes", "最近变更"));
+  return [
+    changes ? element("div.columns", terms, changes) : terms,
+    eventCard("rotations", t("Token history", "token 记录")),
   ];
 }
 
@@ -67,12 +94,22 @@ function tokenTile() {
   return tile(href("apps"), title, formatDuration(left), note);
 }
 
-function trafficTiles(hours) {
+function readsTile(hours) {
+  const title = t("Reads in 24 hours", "24 小时读取");
+  const reads = sum(hours, "reads");
+  if (reads === 0) return tile(href("clients"), title, "–", t("No reads through the API", "暂无客户端通过接口读取"));
+
+  const failed = sum(hours, "failed");
+  const note = failed > 0
+    ? element("span.failed", t(`${formatNumber(failed)} failed`, `其中 ${formatNumber(failed)} 次失败`))
+    : t("None failed", "全部成功");
+  return tile(href("clients"), title, formatNumber(reads), note);
+}
+
+function callTiles(hours) {
   const callsTitle = t("Calls in 24 hours", "24 小时调用");
   const failedTitle = t("Failed in 24 hours", "24 小时失败");
   const failedCalls = callsHref({ failed: true });
-  if (!hours) return [tile(href("calls"), callsTitle, "–"), tile(failedCalls, failedTitle, "–")];
-
   const calls = sum(hours, "calls");
   const failed = sum(hours, "failed");
   const reads = formatNumber(sum(hours, "reads"));
@@ -83,14 +120,14 @@ function trafficTiles(hours) {
   ];
 }
 
-function busiestCallers({ usage }) {
-  const rows = usage.filter(row => !isRead(row)).slice(0, 5);
-  if (rows.length === 0) return empty(t("No gateway calls or logins to show.", "暂无网关调用或登录请求。"));
-  return table(rows, usageKey, [
+function busiestCard(title, countTitle, today, rows) {
+  if (rows.length === 0) return null;
+  const columns = [
     { title: t("Path", "接口"), cell: pathCell, style: "wide" },
     { title: t("Client", "客户端"), cell: usageClientCell },
     { title: t("App", "应用"), cell: usageAppCell },
-    { title: t("Calls", "调用次数"), cell: row => formatNumber(row.calls), style: "figure" },
+    { title: countTitle, cell: row => formatNumber(row.calls), style: "figure" },
     { title: t("Failed", "失败"), cell: failedCallsLink, style: "figure" },
-  ]);
+  ];
+  return card("busiest", title, null, loaded(today, () => table(rows.slice(0, 5), usageKey, columns)));
 }

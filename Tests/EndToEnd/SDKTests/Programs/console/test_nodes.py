@@ -32,3 +32,4 @@ def test_sees_what_is_unavailable_without_redis(operator, cluster):
     expect(operator.page.locator("#cluster tbody tr")).to_contain_text(
         [re.compile("正常接收.*连不上 Redis")] * len(cluster.nodes)
     )
+    operator.expect_text("#cluster dl", "无法连接")
