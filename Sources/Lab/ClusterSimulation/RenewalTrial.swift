@@ -53,7 +53,7 @@ struct RenewalTrial {
         return faultCount
     }
 
-    private var hasOpenCall: Bool { world.redis.master.records.values.contains { $0.call != nil } }
+    private var hasOpenCall: Bool { world.redis.master.records.values.contains(where: \.isMarked) }
 
     /// Reads every token at every node, and returns the expiries in true time.
     private func statedExpiries() -> [(Token, Double)] {

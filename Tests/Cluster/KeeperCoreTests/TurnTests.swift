@@ -182,6 +182,19 @@ import Testing
         #expect(cluster.takeovers == 0)
     }
 
+    @Test func `tickets that fail differently at each node do not keep the lease moving`() {
+        let cluster = SimulatedCluster(
+            [.classic, .ticket, .stable, .stableTicket],
+            schedules: [Schedule(), Schedule()]
+        )
+        let forbidden = CallOutcome.rejected(Rejection(errcode: 48001, .stop))
+        cluster.leader.failingFetches = [.ticket: .unknown(.errorPage), .stableTicket: forbidden]
+        cluster.follower.failingFetches = [.ticket: forbidden, .stableTicket: .unknown(.errorPage)]
+
+        cluster.run(for: 3600)
+        #expect(cluster.takeovers <= 20)
+    }
+
     @Test func `a ticket does not move the lease once its token has expired`() {
         let cluster = SimulatedCluster([.stable, .stableTicket])
         cluster.breakEverywhere([.stable], with: .rejected(Rejection(errcode: 45009, .slowly)))

@@ -238,7 +238,7 @@ struct CredentialPool {
         if keeper.current?.cause.isRepair == true {
             context.turns.recordRepair(at: keeper.adoptedAt)
         }
-        let takesTurns = context.situation.isLeader && !isTicketWithoutUsableToken(keeper.id, at: context.now)
+        let takesTurns = context.situation.isLeader && keeper.countsForTurns && !awaitsToken(keeper, at: context.now)
         turnFailures[keeper.id] = takesTurns ? keeper.turnFailure(context) : nil
         if takesTurns, keeper.delaysHandover(context) {
             delayingHandover.insert(keeper.id)
@@ -247,10 +247,10 @@ struct CredentialPool {
         }
     }
 
-    /// No node can fetch such a ticket, so only its token's failure should move the lease.
-    private func isTicketWithoutUsableToken(_ id: CredentialID, at now: Instant) -> Bool {
-        guard let parent = id.parent else { return false }
-        return self[parent]?.usableCredential(at: now) == nil
+    /// Whether this is a ticket whose app has no usable token, so that only the token should move the lease.
+    private func awaitsToken(_ keeper: CredentialKeeper, at now: Instant) -> Bool {
+        guard let parent = keeper.id.parent else { return false }
+        return keeper.lacksParentToken || self[parent]?.usableCredential(at: now) == nil
     }
 
     private mutating func setTimers(for entry: Entry, _ context: NodeContext) {

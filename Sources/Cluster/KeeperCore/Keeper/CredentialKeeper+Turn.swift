@@ -1,16 +1,16 @@
 extension CredentialKeeper {
     /// Whether the credential is missing, due, dead or in doubt.
-    ///
-    /// A ticket of unknown age is always due, so a ticket counts only after a failed fetch.
     func isNeeded(_ context: NodeContext) -> Bool {
-        if id.isTicket, !mayTicketSucceedElsewhere { return false }
         guard let trusted = trustedCredential(at: context.now), trusted.matches(spec) else { return true }
         return isProvisional || context.now >= context.schedule.dueTime(of: trusted, jitter: jitter)
     }
 
-    /// Whether the ticket's last fetch failed, in a way that another node's might not.
-    private var mayTicketSucceedElsewhere: Bool {
-        guard let failure = retry.lastFailure, failure.mayBeLocal, !lacksParentToken else { return false }
+    /// Whether the nodes take turns for this credential while it is needed.
+    ///
+    /// A ticket of unknown age is always due, so a ticket counts only after a failure that another node might not have.
+    var countsForTurns: Bool {
+        guard id.isTicket else { return true }
+        guard let failure = retry.lastFailure, failure.mayBeLocal else { return false }
         // Every node sends the same token, which has the same permissions everywhere.
         let kind = failure.weChatError?.kind
         return kind != .tokenRejected && kind != .apiForbidden

@@ -187,7 +187,7 @@ struct CredentialKeeper {
 
     private func plannedRotation(_ schedule: Schedule) -> CredentialState.PlannedRotation? {
         guard let ownCredential, ownCredential.tokenType.policy.fetchRotates else { return nil }
-        // Any node may be the leader by then, so assume the lowest jitter instead of our own.
+        // Assume the lowest jitter, so that the promise does not depend on how the leader draws it.
         return CredentialState.PlannedRotation(
             earliestStart: schedule.dueTime(of: ownCredential, jitter: 0),
             usableOverlap: schedule.usableOverlap

@@ -8,9 +8,9 @@
 /// The nodes share no state for this. Each remembers when its own fetches began to fail, and when it last saw each peer
 /// lead. If all nodes fail, the lease therefore returns to the first one before it rests.
 struct Turns {
-    /// Why a leader has given up on a token for this turn.
+    /// Why a leader has given up on a credential for this turn.
     enum Failure: Hashable {
-        /// The token is needed, and this node has been unable to fetch it `since` then.
+        /// The credential is needed, and this node has been unable to fetch it `since` then.
         case fetch(since: Instant, expiry: Instant)
         /// A caller has reported the token, and this node could not check it.
         case check
