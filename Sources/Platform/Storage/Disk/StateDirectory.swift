@@ -32,18 +32,17 @@ package enum StateDirectory {
 
     /// Throws unless the file system supports what a node's databases need: locks, shared memory and syncing.
     ///
-    /// It tries them in a temporary directory inside `existing`, so it is safe while the node is running. It skips
-    /// that trial if another user could swap the directory for a link, and so make us write somewhere else.
+    /// It tries them in a temporary directory inside `existing`, so it is safe while the node is running. It does
+    /// nothing if another user could swap a file or a directory for a link, and so make us write somewhere else.
     ///
     /// - Parameter existing: `path`, or its nearest ancestor if it has not been created yet.
     package static func checkDatabases(in path: String, existing: String) async throws(StoreError) {
+        guard isProtected(FilePath(existing)) else { return }
+
         let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
         for name in names where name.hasSuffix(".sqlite") {
             try await OpenFile.checkUnlocked("\(path)/\(name)")
         }
-
-        let resolved = URL(filePath: existing + "/").resolvingSymlinksInPath().path
-        guard isProtected(FilePath(existing)), isProtected(FilePath(resolved)) else { return }
 
         let trial = "\(existing)/.wxkeeper-check-\(UInt32.random(in: 0 ... .max))"
         defer { try? FileManager.default.removeItem(atPath: trial) }
@@ -65,15 +64,19 @@ package enum StateDirectory {
 
     /// Whether the directory and all its ancestors belong to this user or to root.
     ///
-    /// Root also distrusts a directory in which others may rename entries. Other users cannot be that strict, because
-    /// Kubernetes gives a node its volume through a group.
+    /// Root also distrusts links, and directories in which others may rename entries. Other users cannot be that strict,
+    /// because Kubernetes gives a node its volume through a group.
     private static func isProtected(_ directory: FilePath) -> Bool {
         if directory.isEmpty { return true }
-        guard let status = try? directory.stat(), [0, geteuid()].contains(status.userID.rawValue) else { return false }
+        let isRoot = geteuid() == 0
+        guard let status = try? directory.stat(followTargetSymlink: !isRoot), status.type == .directory else {
+            return false
+        }
+        guard [0, geteuid()].contains(status.userID.rawValue) else { return false }
 
         let isShared = !status.permissions.isDisjoint(with: [.groupWrite, .otherWrite])
         let isSticky = status.permissions.contains(.saveText)
-        if geteuid() == 0, isShared, !isSticky { return false }
+        if isRoot, isShared, !isSticky { return false }
         return directory.components.isEmpty || isProtected(directory.removingLastComponent())
     }
 }
