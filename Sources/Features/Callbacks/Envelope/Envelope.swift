@@ -1,5 +1,5 @@
 import Basics
-import KeeperConfiguration
+import GRDB
 
 /// Reads the top-level fields of a message or a reply in linear time, regardless of what a user typed into it.
 enum Envelope {
@@ -25,13 +25,17 @@ enum Envelope {
         }
     }
 
-    /// Whether the body is an XML document without a DOCTYPE, or a JSON object with at most eight levels.
+    /// Whether the body is an XML document without a DOCTYPE, or a JSON object.
     static func isWellFormed(_ body: [UInt8]) -> Bool {
         let document = content(of: body).map(sanitized)
         guard format(of: body) == .json else { return XMLReader.isWellFormed(document) }
-        // The scanner does not look inside values, and the decoder tolerates a trailing comma.
-        guard JSON.Object(document, limit: maxJSONMembers) != nil else { return false }
-        return (try? JSON.decode(JSONValue.self, from: document)) != nil
+
+        // SQLite has the only strict, fast validator at hand. `JSON.Object` does not look inside values, and
+        // `JSONDecoder` accepts trailing commas and is slow on hostile input.
+        let isValid = try? DatabaseQueue().inDatabase { database in
+            try Bool.fetchOne(database, sql: "SELECT json_valid(?)", arguments: [String(utf8: document)])
+        }
+        return isValid == true
     }
 
     /// Returns the named fields that are present in the body, with non-ASCII bytes replaced by `_`.

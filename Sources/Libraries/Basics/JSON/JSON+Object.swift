@@ -5,7 +5,7 @@ extension JSON {
     package struct Object {
         struct Member {
             let name: String
-            /// The unescaped text of a string, or any other value as it was written.
+            /// The unescaped text of a valid string, or any other value as it was written.
             let value: String
             let isString: Bool
 
