@@ -273,7 +273,8 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "Admin", "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "CLinux", "CurlClient", "Drills",
                 "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
                 "KeeperServer", "KeeperStore", "Localization", "RedisClient", "Storage", "Threads", "TokenAPI",
-                "WeChatAPI", .argumentParser, .logging, .nioCore, .nioPosix, .serviceLifecycle, .systemPackage, .unixSignals,
+                "WeChatAPI", .argumentParser, .logging, .nioCore, .nioPosix, .serviceLifecycle, .systemPackage,
+                .unixSignals,
             ],
             plugins: ["CommitPlugin"]
         ),

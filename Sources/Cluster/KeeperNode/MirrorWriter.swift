@@ -182,7 +182,7 @@ final class MirrorWriter: Sendable {
     private func mirror(of app: AppID) -> TokenMirror? {
         guard let keys = directory[app]?.mirrors else { return nil }
         if table.hasTokenForDifferentAccount(app) {
-            return TokenMirror(of: app, token: nil, timeLeft: .zero, keys: keys)
+            return TokenMirror(of: app, token: nil, timeLeft: .zero, expiresIn: .zero, keys: keys)
         }
         // If we have no token, the keys may still hold a good one from the server that we are replacing.
         guard case .token(let reading) = table.read(CredentialID(app)) else { return nil }

@@ -13,12 +13,11 @@ package struct TokenMirror: Hashable, Sendable {
     package var expiresIn: Duration
     package var keys: [MirrorKey]
 
-    /// Creates a mirror whose `expiresIn` is `timeLeft`, unless it is given.
-    package init(of app: AppID, token: Token?, timeLeft: Duration, expiresIn: Duration? = nil, keys: [MirrorKey]) {
+    package init(of app: AppID, token: Token?, timeLeft: Duration, expiresIn: Duration, keys: [MirrorKey]) {
         self.app = app
         self.token = token
         self.timeLeft = timeLeft
-        self.expiresIn = expiresIn ?? timeLeft
+        self.expiresIn = expiresIn
         self.keys = keys
     }
 }

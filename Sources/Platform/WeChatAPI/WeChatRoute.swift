@@ -68,7 +68,7 @@ package final class WeChatRoute: Sendable {
     /// domain does not respond or returns an error page, later calls start with the next one. Set `accepts4xx` if the
     /// request itself may be wrong, as a caller's may. A status below 500 then does not count against the domain.
     ///
-    /// Connecting is limited by the request's `connectTimeout`, and also by `connectShare` while another domain remains.
+    /// Connecting is limited by the request's `connectTimeout`, and by `connectShare` while another domain remains.
     package func call(
         to destination: Destination,
         before deadline: ContinuousClock.Instant,

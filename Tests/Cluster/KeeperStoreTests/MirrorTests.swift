@@ -47,7 +47,13 @@ extension StoreTests {
                     MirrorKey("m:json", .quotedToken),
                     MirrorKey("m:end", .end(marginSeconds: 120)),
                 ]
-                let mirror = TokenMirror(of: AppID("wx1"), token: Token("a\"b"), timeLeft: .seconds(600), keys: keys)
+                let mirror = TokenMirror(
+                    of: AppID("wx1"),
+                    token: Token("a\"b"),
+                    timeLeft: .seconds(600),
+                    expiresIn: .seconds(600),
+                    keys: keys
+                )
 
                 await #expect(throws: rejected(.noPermission)) { try await store.mirror([mirror], before: .soon) }
 
@@ -67,7 +73,13 @@ extension StoreTests {
         @Test func `an obsolete mirror is deleted, unless another program has overwritten it`() async throws {
             try await withRedis { store, server in
                 let keys = ["obsolete", "overwritten", "current"].map { MirrorKey($0, .token) }
-                let mirror = TokenMirror(of: AppID("wx1"), token: Token("t"), timeLeft: .seconds(600), keys: keys)
+                let mirror = TokenMirror(
+                    of: AppID("wx1"),
+                    token: Token("t"),
+                    timeLeft: .seconds(600),
+                    expiresIn: .seconds(600),
+                    keys: keys
+                )
                 try await store.mirror([mirror], before: .soon)
                 try await server.send(line: "SET overwritten theirs")
 
@@ -86,7 +98,13 @@ extension StoreTests {
             on server: RedisServer
         ) async throws -> Int? {
             try await server.send("CONFIG", "RESETSTAT")
-            let mirror = TokenMirror(of: AppID("wx1"), token: Token("t"), timeLeft: expiry - .now, keys: keys)
+            let mirror = TokenMirror(
+                of: AppID("wx1"),
+                token: Token("t"),
+                timeLeft: expiry - .now,
+                expiresIn: expiry - .now,
+                keys: keys
+            )
             try await store.mirror([mirror], before: .soon)
 
             // Redis omits commands that were never called.

@@ -98,6 +98,7 @@ extension StoreTests {
                     of: AppID("wx1"),
                     token: Token("t"),
                     timeLeft: .seconds(9),
+                    expiresIn: .seconds(9),
                     keys: [MirrorKey("k", .token)]
                 )
                 try await store.mirror([mirror], before: .soon)

@@ -54,7 +54,14 @@ struct LoginController: Sendable {
     ///
     /// `Path` is omitted so that it defaults to the console's directory, even if a proxy adds a prefix.
     private func cookie(_ value: String, maxAge: Int, for request: Request, _ context: RouteContext) -> Cookie {
-        Cookie(name: Sessions.cookieName, value: value, maxAge: maxAge, secure: isOverTLS(request, context), httpOnly: true, sameSite: .strict)
+        Cookie(
+            name: Sessions.cookieName,
+            value: value,
+            maxAge: maxAge,
+            secure: isOverTLS(request, context),
+            httpOnly: true,
+            sameSite: .strict
+        )
     }
 
     /// Whether the browser is using TLS.

@@ -9,7 +9,11 @@ package import SystemPackage
 package struct OpenFile: ~Copyable {
     private let descriptor: Int32
 
-    private init(_ path: String, _ mode: FileDescriptor.AccessMode, options: FileDescriptor.OpenOptions = []) throws(StoreError) {
+    private init(
+        _ path: String,
+        _ mode: FileDescriptor.AccessMode,
+        options: FileDescriptor.OpenOptions = []
+    ) throws(StoreError) {
         do {
             descriptor = try FileDescriptor.openPrivate(path, mode, options: options).rawValue
         } catch {

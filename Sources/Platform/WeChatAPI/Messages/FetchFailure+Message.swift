@@ -88,11 +88,11 @@ extension FetchFailure {
                 advice: Localized(
                     en: """
                         check DNS and the firewall on each node, and wechat.proxy if it is set. If token fetches time \
-                        out, raise wechat.timeout or set wechat.fallback-urls
+                        out, raise wechat.timeout first, and then consider wechat.fallback-urls
                         """,
                     zh: """
                         请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理。\
-                        如果是获取 token 超时，可以调大 wechat.timeout，或配置容灾域名 wechat.fallback-urls
+                        如果是获取 token 超时，请先调大 wechat.timeout，再考虑配置容灾域名 wechat.fallback-urls
                         """
                 )
             )

@@ -48,7 +48,7 @@ import Testing
 
     @Test func `a rotating call keeps time for its response, and its error names the settings`() async throws {
         try await withNode(behind: .verySlow, timeout: "9s") { _, node, _ in
-            try await node.waitFor("raise wechat.timeout or set wechat.fallback-urls")
+            try await node.waitFor("raise wechat.timeout first, and then consider wechat.fallback-urls")
             #expect(node.output.contains("cannot reach WeChat"))
         }
     }

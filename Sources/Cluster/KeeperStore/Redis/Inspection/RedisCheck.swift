@@ -115,6 +115,7 @@ struct RedisCheck {
             of: Self.recordID.app,
             token: Token("check"),
             timeLeft: .seconds(60),
+            expiresIn: .seconds(60),
             keys: [MirrorKey(mirrorKey, .token)]
         )
         try await runner.mirror([mirror], before: deadline)
