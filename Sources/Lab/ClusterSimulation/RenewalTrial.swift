@@ -53,7 +53,10 @@ struct RenewalTrial {
         return faultCount
     }
 
-    private var hasOpenCall: Bool { world.redis.master.records.values.contains(where: \.isMarked) }
+    private var hasOpenCall: Bool {
+        // The record of a stable token keeps its placeholder call for ever.
+        Self.tokens.contains { $0.tokenType == .classic && world.redis.master.records[$0.id]?.call != nil }
+    }
 
     /// Reads every token at every node, and returns the expiries in true time.
     private func statedExpiries() -> [(Token, Double)] {
