@@ -5,7 +5,9 @@ import KeeperConfiguration
 import KeeperCore
 import NIOCore
 import Storage
-import SystemPackage
+
+// NIOCore has a protocol with the same name.
+import struct SystemPackage.FileDescriptor
 
 /// The running node that owns a state directory, which is the only server that may be sent the keys in it.
 ///
