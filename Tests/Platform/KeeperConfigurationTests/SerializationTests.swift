@@ -129,10 +129,11 @@ import Testing
 
     @Test func `a redacted secret is kept while another one changes`() throws {
         let edit = #"{"id": "a", "url": "http://10.0.0.1/wx?<redacted>", "token": "new", "aes-key": "<redacted>"}"#
-        var expected = try subscriber(after: #""a""#)
-        expected.token = Secret("new")
+        let subscriber = try subscriber(after: edit)
 
-        #expect(try subscriber(after: edit) == expected)
+        #expect(subscriber.url?.query == "k=SECRET")
+        #expect(subscriber.token == Secret("new"))
+        #expect(subscriber.aesKey == Secret(Self.ownAESKey))
     }
 
     @Test(arguments: ["url", "token", "aes-key"])

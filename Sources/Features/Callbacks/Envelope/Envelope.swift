@@ -40,13 +40,14 @@ enum Envelope {
 
     /// Returns the named fields that are present in the body, with non-ASCII bytes replaced by `_`.
     ///
-    /// For malformed XML, it returns the fields before the error. For malformed JSON, it returns none.
+    /// For malformed XML, it returns the fields before the error. For malformed JSON, it returns none, unless
+    /// the error is inside a string.
     static func fields(_ names: [String], in body: [UInt8]) -> [String: String] {
         let document = content(of: body).map(sanitized)
         guard format(of: body) == .json else {
             return XMLReader.texts(ofChildren: names, in: withoutUserText(document)).mapValues(\.trimmed)
         }
-        let members = JSON.fields(document, limit: maxJSONMembers) ?? []
+        let members = JSON.fields(document, limit: maxJSONMembers, skipsBrokenStrings: true) ?? []
         let wanted = members.filter { names.contains(where: $0.name.hasSameBytes) }
         return Dictionary(wanted.map { ($0.name, $0.value) }) { first, _ in first }
     }

@@ -10,6 +10,7 @@ extension JSON {
             let isString: Bool
 
             var isNull: Bool { !isString && value.hasSameBytes(as: "null") }
+            var isBrokenString: Bool { !isString && value.utf8.first == UInt8(ascii: "\"") }
         }
 
         /// The members in their original order, including duplicates but not nulls.

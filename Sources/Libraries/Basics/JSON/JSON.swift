@@ -66,8 +66,15 @@ package enum JSON {
     /// Returns the first `limit` members of an object in linear time, or nil if the bytes are not an object.
     ///
     /// Strings are unescaped, nulls are omitted, and other values are returned verbatim without validation.
-    package static func fields(_ bytes: some Sequence<UInt8>, limit: Int = 32) -> [(name: String, value: String)]? {
-        Object(bytes, limit: limit)?.members.map { (name: $0.name, value: $0.value) }
+    /// A string that cannot be decoded makes the result nil, unless `skipsBrokenStrings` is set.
+    package static func fields(
+        _ bytes: some Sequence<UInt8>,
+        limit: Int = 32,
+        skipsBrokenStrings: Bool = false
+    ) -> [(name: String, value: String)]? {
+        guard let members = Object(bytes, limit: limit)?.members else { return nil }
+        guard skipsBrokenStrings || !members.contains(where: \.isBrokenString) else { return nil }
+        return members.filter { !$0.isBrokenString }.map { (name: $0.name, value: $0.value) }
     }
 
     /// Returns the length of the longest string that is followed by a colon, at any depth.
