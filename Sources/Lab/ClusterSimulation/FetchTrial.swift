@@ -4,7 +4,7 @@ import KeeperCore
 /// Checks that a cluster gets every token and ticket that one of its nodes can fetch.
 ///
 /// Each app's fetches fail at a random set of nodes, in ways that the health checks need not notice. So some apps need
-/// different nodes, and no node can fetch others.
+/// different nodes, and some cannot be fetched at all.
 struct FetchTrial {
     /// How long each failing node may delay a token, in seconds.
     private static let turnLimit = 30.0
@@ -47,7 +47,7 @@ struct FetchTrial {
         return world.nodes.map(\.failingFetches.count).reduce(0, +)
     }
 
-    /// No read of a token fails while they become due, and the cluster keeps getting the ticket.
+    /// No read of a token fails while they become due, and the cluster can still get the ticket afterwards.
     private func expectRenewals() {
         let fetchable = tokens.filter { breakFetches(of: $0.id) < world.nodes.count }
         // WeCom issues no token before the old one has expired, which leaves no time to take turns.

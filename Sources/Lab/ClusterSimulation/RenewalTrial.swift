@@ -7,7 +7,7 @@ import KeeperCore
 /// during a rotating call, whose response it might lose.
 struct RenewalTrial {
     private static let lifetime = 150.0
-    /// Its unusable tenth must cover `Schedule.staleAfter`, as it does in production.
+    /// A node may miss a renewal for `Schedule.staleAfter`. Our margin, a tenth of the overlap, must cover that.
     private static let overlap = Duration.seconds(60)
     /// Long enough for two renewals of a classic token, and for its first two values to end.
     private static let length = 230.0
@@ -50,6 +50,9 @@ struct RenewalTrial {
                 world.expect(world.weChat.accepts(token, at: world.now), "a token ended before its stated expiry")
             }
         }
+
+        let hasAnyEnded = promisedUntil.keys.contains { !world.weChat.accepts($0, at: world.now) }
+        world.expect(hasAnyEnded, "no token was followed to its end")
         return faultCount
     }
 

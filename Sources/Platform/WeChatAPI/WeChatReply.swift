@@ -51,11 +51,12 @@ package struct WeChatReply {
     ///
     /// The result contains neither the token nor the secret, so it is safe to log and to send in an alarm.
     package func rejection(for app: App, token: Token?) -> Rejection {
+        let isWeChatTokenFetch = token == nil && app.hasToken && app.tokenType != .wecom
         let entry: ErrorTable.Entry
         if token != nil, rejectsToken {
             // The table would treat 40001 as a wrong secret, but this call did not send one.
             entry = ErrorTable.Entry(.tokenRejected, .backOff)
-        } else if token == nil, errcode == 48001, app.hasToken, app.tokenType != .wecom {
+        } else if isWeChatTokenFetch, errcode == 48001 {
             // The table would blame a ticket, but this call asked for the token.
             entry = ErrorTable.Entry(.tokenAPIForbidden, .stop)
         } else {

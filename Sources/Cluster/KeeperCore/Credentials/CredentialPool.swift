@@ -250,6 +250,7 @@ struct CredentialPool {
     /// Whether this is a ticket whose app has no usable token, so that only the token should move the lease.
     private func awaitsToken(_ keeper: CredentialKeeper, at now: Instant) -> Bool {
         guard let parent = keeper.id.parent else { return false }
+        // `lacksParentToken` alone would miss a token that has expired.
         return keeper.lacksParentToken || self[parent]?.usableCredential(at: now) == nil
     }
 

@@ -7,7 +7,8 @@ extension CredentialKeeper {
 
     /// Whether the nodes take turns for this credential while it is needed.
     ///
-    /// A ticket of unknown age is always due, so a ticket counts only after a failure that another node might not have.
+    /// A ticket counts only if its last fetch, by this leader or an earlier one, failed in a way that may be local.
+    /// Being due is not enough, because a ticket of unknown age always is.
     var countsForTurns: Bool {
         guard id.isTicket else { return true }
         guard let failure = retry.lastFailure, failure.mayBeLocal else { return false }
@@ -26,7 +27,8 @@ extension CredentialKeeper {
 
     /// Whether the leader should do something for this credential before it hands over.
     ///
-    /// Its peers assume that it has tried every needed or reported one, and learn from the record that a token is dead.
+    /// Its peers assume that it has tried every needed or reported token and every failing ticket. They learn from the
+    /// record that a token is dead.
     func delaysHandover(_ context: NodeContext) -> Bool {
         let awaitsCheck = isReported && !watch.hasUncheckedReport && usableCredential(at: context.now) != nil
         if awaitsCheck { return true }

@@ -187,7 +187,7 @@ struct CredentialKeeper {
 
     private func plannedRotation(_ schedule: Schedule) -> CredentialState.PlannedRotation? {
         guard let ownCredential, ownCredential.tokenType.policy.fetchRotates else { return nil }
-        // Assume the lowest jitter, so that the promise does not depend on how the leader draws it.
+        // Assume the lowest jitter, so that every app gets the same, documented figures.
         return CredentialState.PlannedRotation(
             earliestStart: schedule.dueTime(of: ownCredential, jitter: 0),
             usableOverlap: schedule.usableOverlap

@@ -27,7 +27,7 @@ struct Turns {
     private static let pauseFactor = 3
     /// Failed checks give each peer one turn in this period, which limits how often a client can move the lease.
     private static let checkPeriod = Duration.seconds(60)
-    /// After this many handovers in a row with ever more failing tokens, WeChat is probably down for all nodes.
+    /// After this many handovers in a row with ever more failing credentials, WeChat is probably down for all nodes.
     private static let outageStreak = 5
 
     private var lastTurns: [NodeName: Turn] = [:]

@@ -11,7 +11,7 @@ package enum TokenReading: Equatable, Sendable {
 /// A credential as it is served to callers.
 package struct Reading: Equatable, Sendable {
     package var credential: Credential
-    /// How many seconds a caller can rely on it, whenever it is renewed.
+    /// How many seconds a caller can rely on it, no matter when it is renewed.
     ///
     /// This is 1 if it is dead or has been in doubt for too long.
     package var expiresIn: Int64

@@ -64,8 +64,8 @@ package enum StateDirectory {
 
     /// Whether the directory and all its ancestors belong to this user or to root.
     ///
-    /// Root also distrusts links, and directories in which others may rename entries. Other users cannot be that strict,
-    /// because Kubernetes gives a node its volume through a group.
+    /// Root also distrusts links, and directories in which others may rename entries. Other users cannot be that
+    /// strict, because Kubernetes gives a node its volume through a group.
     private static func isProtected(_ directory: FilePath) -> Bool {
         if directory.isEmpty { return true }
         let isRoot = geteuid() == 0
