@@ -7,7 +7,7 @@ import KeeperCore
 /// during a rotating call, whose response it might lose.
 struct RenewalTrial {
     private static let lifetime = 150.0
-    /// A node may miss a renewal for `Schedule.staleAfter`. Our margin, a tenth of the overlap, must cover that.
+    /// Our margin is a tenth of this, and must cover the `Schedule.staleAfter` for which a node may miss a renewal.
     private static let overlap = Duration.seconds(60)
     /// Long enough for two renewals of a classic token, and for its first two values to end.
     private static let length = 230.0

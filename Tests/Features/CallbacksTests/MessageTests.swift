@@ -57,6 +57,7 @@ import Testing
     @Test(arguments: [
         "ok", "<!DOCTYPE html><html><body>Hello</body></html>", "<br /><b>Warning</b>: in index.php", "{",
         #"{"a":"x""y"}"#, #"{"a":{"b":"x""y"}}"#, #"{"a":tru}"#, #"{"a":[1,]}"#, #"{"a":["\x"]}"#, #"{"a":1.2.3}"#,
+        "{\"a\":\"two\nlines\"}",
     ])
     func `a body that is neither a message nor success is invalid`(body: String) {
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == nil)

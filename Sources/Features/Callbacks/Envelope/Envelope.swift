@@ -27,13 +27,14 @@ enum Envelope {
 
     /// Whether the body is an XML document without a DOCTYPE, or a JSON object.
     static func isWellFormed(_ body: [UInt8]) -> Bool {
-        let document = content(of: body).map(sanitized)
-        guard format(of: body) == .json else { return XMLReader.isWellFormed(document) }
+        let document = content(of: body)
+        guard format(of: body) == .json else { return XMLReader.isWellFormed(document.map(sanitized)) }
+        guard let text = String(validating: document, as: UTF8.self), !document.contains(0) else { return false }
 
         // SQLite has the only strict, fast validator at hand. `JSON.Object` does not look inside values, and
         // `JSONDecoder` accepts trailing commas and is slow on hostile input.
         let isValid = try? DatabaseQueue().inDatabase { database in
-            try Bool.fetchOne(database, sql: "SELECT json_valid(?)", arguments: [String(utf8: document)])
+            try Bool.fetchOne(database, sql: "SELECT json_valid(?)", arguments: [text])
         }
         return isValid == true
     }

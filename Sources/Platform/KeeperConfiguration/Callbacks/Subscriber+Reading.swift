@@ -27,6 +27,10 @@ extension Subscriber {
         let name = section.key("id").required.name() ?? ""
         section.key("id").requireUnique(name, among: .subscribers(of: app.id.rawValue))
 
+        for key in ["url", "token", "aes-key"] where section.key(key).hasRedactedSecret {
+            section.key(key).reject(.redactedSecret)
+        }
+
         let modes: [CallbackSettings.Mode] = app.kind == .wecom ? [.safe] : [.safe, .plain]
         let mode = section.key("mode").choice(of: modes)
 
@@ -38,13 +42,6 @@ extension Subscriber {
         )
         if let url, !section.reader.allowsSubscriber(id, url) {
             section.key("url").reject(allowed: .addressInSubscriberNetworks)
-        }
-        // A redacted `aes-key` has already been rejected for its length.
-        if url?.query?.contains(Self.redacted) == true {
-            section.key("url").reject(.redactedSecret)
-        }
-        if token == Secret(Self.redacted) {
-            section.key("token").reject(.redactedSecret)
         }
         self.mode = mode
         types = section.key("types").list(mayBeEmpty: false).compactMap { $0.name() }
@@ -80,5 +77,13 @@ extension Subscriber {
         }
         let needsOwnKey = mode == .safe && callback.aesKey == nil
         return CallbackSettings.aesKey(section.key("aes-key").required(if: needsOwnKey)) ?? callback.aesKey
+    }
+}
+
+extension ConfigNode {
+    /// A tool that normalizes URLs may have percent-encoded the placeholder.
+    fileprivate var hasRedactedSecret: Bool {
+        guard let text = yaml?.text else { return false }
+        return Array(text.percentDecoded.utf8).contains(text: Subscriber.redacted)
     }
 }
