@@ -1,6 +1,7 @@
 import Basics
 import Dispatch
 import FoundationEssentials
+import Glibc
 import KeeperCore
 import Storage
 import Synchronization
@@ -65,7 +66,7 @@ final class StateFile: Sendable {
 
     /// Returns nil if the file is missing, or too short to be one that we wrote.
     static func readSecret(in folder: String) throws(StoreError) -> Secret? {
-        guard let bytes = try readIfPresent(folder + "/secret") else { return nil }
+        guard let bytes = try readIfPresent("secret", in: folder) else { return nil }
         let text = String(utf8: bytes).trimmed
         return text.utf8.count >= minSecretLength ? Secret(text) : nil
     }
@@ -101,15 +102,21 @@ final class StateFile: Sendable {
 
     /// Returns nil if the file is missing.
     static func readEncrypted(in folder: String) throws(StoreError) -> Data? {
-        try readIfPresent(folder + "/state")
+        try readIfPresent("state", in: folder)
     }
 
-    static func readIfPresent(_ path: String) throws(StoreError) -> Data? {
-        guard FileManager.default.fileExists(atPath: path) else { return nil }
+    /// Returns nil if the directory or the file is missing.
+    ///
+    /// A directory that we cannot enter is an error, because the file may be in it.
+    static func readIfPresent(_ name: String, in folder: String) throws(StoreError) -> Data? {
+        guard FileManager.default.fileExists(atPath: folder) else { return nil }
+        let path = "\(folder)/\(name)"
         do {
             return try Data(contentsOf: URL(filePath: path))
         } catch {
-            throw .file(path, code: error.errnoValue)
+            let code = error.errnoValue
+            if code == ENOENT || code == ENOTDIR { return nil }
+            throw .file(path, code: code)
         }
     }
 

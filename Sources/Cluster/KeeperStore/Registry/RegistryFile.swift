@@ -8,7 +8,7 @@ package import Storage
 /// A node that only uses its configuration file never creates the file, and so needs no directory. To write it, the
 /// caller must hold the directory's lock. See `StateDirectory`.
 package final class RegistryFile: Sendable {
-    /// The file exists, but cannot be read or decrypted.
+    /// The file cannot be read or decrypted, or its directory cannot be entered.
     ///
     /// Starting without it could make a revoked key valid again.
     package enum Unusable: Error {
@@ -62,7 +62,7 @@ package final class RegistryFile: Sendable {
     /// A cluster node also accepts a file that it wrote as a single node, or one that it wrote with
     /// `cluster.secondary-secret` under any cluster name.
     package func read() throws(Unusable) -> Contents {
-        guard let bytes = try Self.readIfPresent(path) else { return Contents(isMissing: true) }
+        guard let bytes = try readIfPresent(Self.name) else { return Contents(isMissing: true) }
         if bytes.starts(with: Self.emptyPrefix.utf8) { return Contents(isMissing: bytes != emptyCopy) }
 
         let (writtenCluster, encrypted) = Self.splitHeader(from: bytes)
@@ -75,7 +75,7 @@ package final class RegistryFile: Sendable {
         }
         if writtenCluster.isEmpty {
             // A single node wrote the file, so the real cause may be that we cannot read its secret.
-            _ = try Self.readIfPresent(folder + "/secret")
+            _ = try readIfPresent("secret")
         }
         throw .undecryptable(path: path)
     }
@@ -120,9 +120,9 @@ package final class RegistryFile: Sendable {
 
     private var emptyCopy: Data { Data("\(Self.emptyPrefix)\(cluster)\n".utf8) }
 
-    private static func readIfPresent(_ path: String) throws(Unusable) -> Data? {
+    private func readIfPresent(_ name: String) throws(Unusable) -> Data? {
         do {
-            return try StateFile.readIfPresent(path)
+            return try StateFile.readIfPresent(name, in: folder)
         } catch {
             throw .unreadable(error)
         }

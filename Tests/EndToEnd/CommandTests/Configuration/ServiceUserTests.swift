@@ -88,6 +88,22 @@ import Testing
         }
     }
 
+    /// The directory may hold the revocation of a key that is still in the configuration file.
+    @Test func `a cluster node does not start if it cannot enter its state directory`() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            try await prepare(machine)
+            try machine.configure("clients: [{ id: ops, key: { file: key }, apps: all }]\n" + clusterSection(redis))
+            try await machine.run("chown 61001 a.yaml && mkdir --mode 700 state").checked()
+
+            for command in [check, "./wxkeeper serve --config a.yaml"] {
+                let result = try await machine.run("WXKEEPER_STATE=state \(asService) \(command)")
+                try #require(result.terminationStatus == .exited(78), "\(command)")
+                #expect(result.errors.contains("state/registry: Permission denied"), "\(command)")
+            }
+        }
+    }
+
     @Test func `another user cannot reload even if the directories are world-readable`() async throws {
         try await Machine.with { machine in
             let node = try await serve(machine)
