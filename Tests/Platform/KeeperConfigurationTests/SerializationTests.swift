@@ -149,6 +149,12 @@ import Testing
         #expect(JSONValue.mapping([:]).patched(asApp: appid, with: body).app(id: appid) == nil)
     }
 
+    @Test func `a redacted query that a URL library has escaped is rejected`() throws {
+        let patch = try json(#"{"callback": {"subscribers": [{"id": "a", "url": "http://10.0.0.1/?%3Credacted%3E"}]}}"#)
+
+        #expect(try json(Self.apps[0]).patched(asApp: appid, with: patch).app(id: appid) == nil)
+    }
+
     private func subscriber(after edit: String) throws -> Subscriber {
         let patch = try json(#"{"callback": {"subscribers": [\#(edit)]}}"#)
         let settings = try json(Self.apps[0]).patched(asApp: appid, with: patch)

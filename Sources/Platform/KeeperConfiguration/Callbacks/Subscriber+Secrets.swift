@@ -28,9 +28,7 @@ extension Subscriber {
         patch[at: path] = .list(completed)
     }
 
-    /// Restores the secrets that are `redacted`, and also those that are omitted unless the subscriber sets a key.
-    ///
-    /// Nothing is restored for a new destination, or an admin could redirect the secrets to their own server.
+    /// Restores nothing for a new destination, or an admin could redirect the secrets to their own server.
     private static func restoringSecrets(
         in settings: [String: JSONValue],
         from previous: [String: JSONValue]
@@ -41,16 +39,22 @@ extension Subscriber {
         let hasSameURL = isURLAsShown || url == previous["url"]?.string || url == storedURL?.description
         guard hasSameURL, settings["client"]?.string == previous["client"]?.string else { return settings }
 
-        let sentKeys = ["token", "aes-key"].filter { settings[$0] != nil }
-        let redactedKeys = sentKeys.filter { settings[$0] == .text(redacted) }
-        let setsKey = sentKeys != redactedKeys
-        let usedKeys = settings["mode"] == .text("plain") ? ["token"] : ["token", "aes-key"]
-
-        var names = setsKey ? redactedKeys : usedKeys
-        if isURLAsShown || !setsKey {
-            names.append("url")
-        }
+        let names = secretsToKeep(in: settings, isURLAsShown: isURLAsShown)
         let secrets = previous.filter { names.contains($0.key) }
         return settings.merging(secrets) { _, stored in stored }
+    }
+
+    /// Names the settings that keep their stored values.
+    ///
+    /// An edit that sets a key keeps only what it sends back as it was shown. Any other edit keeps every secret in use.
+    private static func secretsToKeep(in settings: [String: JSONValue], isURLAsShown: Bool) -> [String] {
+        let sentKeys = ["token", "aes-key"].filter { settings[$0] != nil }
+        let redactedKeys = sentKeys.filter { settings[$0] == .text(redacted) }
+        let setsKey = redactedKeys.count < sentKeys.count
+        if setsKey {
+            return isURLAsShown ? ["url"] + redactedKeys : redactedKeys
+        }
+        let isPlain = settings["mode"] == .text("plain")
+        return isPlain ? ["url", "token"] : ["url", "token", "aes-key"]
     }
 }
