@@ -98,9 +98,8 @@ package enum CommandPhrase {
         )
     }
 
-    package static func addressInUse(key: String) -> Localized {
-        let variable = key == "node.listen" ? "WXKEEPER_LISTEN" : "WXKEEPER_PUBLIC"
-        return Localized(
+    package static func addressInUse(key: String, variable: String) -> Localized {
+        Localized(
             en: """
                 address already in use; find the program with `ss -ltnp`, or choose another port in \
                 \(key) (\(variable))

@@ -100,8 +100,8 @@ struct ServeCommand: AsyncParsableCommand {
 
     private func serve(_ configuration: Configuration, logger: Logger) async throws {
         // Check the ports first, so that a node that cannot listen never takes the lease or rotates a token.
-        for (key, address) in configuration.node.listenAddresses {
-            if let code = address.bindErrno() { throw address.bindFailure(errno: code, key: key) }
+        for (setting, address) in configuration.node.listenAddresses {
+            if let code = address.bindErrno() { throw address.bindFailure(errno: code, setting: setting) }
         }
 
         let defaultClients = try DefaultClients(for: configuration, hasFile: config.file != nil)

@@ -35,8 +35,8 @@ struct StartCheck {
     /// - Parameter readsRedis: Whether to include the changes that the node has not stored yet.
     mutating func run(readsRedis: Bool) async {
         let running = LocalNode(stateDirectory: node.state)
-        for (key, address) in node.listenAddresses {
-            await checkPort(address, setBy: key, running: running)
+        for (setting, address) in node.listenAddresses {
+            await checkPort(address, setBy: setting, running: running)
         }
         await checkClusterSecret()
         addDefaultClients()
@@ -48,7 +48,7 @@ struct StartCheck {
 
     // MARK: Ports
 
-    private mutating func checkPort(_ address: HostPort, setBy key: String, running: LocalNode?) async {
+    private mutating func checkPort(_ address: HostPort, setBy setting: ListenSetting, running: LocalNode?) async {
         guard let code = await expectedBindErrno(of: address) else { return }
         if code == EADDRINUSE || code == EACCES {
             if running?.uses(port: address.port) == true { return }
@@ -58,7 +58,7 @@ struct StartCheck {
                 return
             }
         }
-        errors.append("\(key): \(address.bindFailure(errno: code, key: key).message)")
+        errors.append("\(setting.key): \(address.bindFailure(errno: code, setting: setting).message)")
     }
 
     /// Predicts the node's result of binding the address.

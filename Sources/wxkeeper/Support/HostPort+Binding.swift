@@ -3,12 +3,21 @@ import CLinux
 import Glibc
 import NIOCore
 
+/// The two names under which the operator can set an address to listen on.
+struct ListenSetting {
+    static let listen = ListenSetting(key: "node.listen", variable: "WXKEEPER_LISTEN")
+    static let `public` = ListenSetting(key: "node.public", variable: "WXKEEPER_PUBLIC")
+
+    let key: String
+    let variable: String
+}
+
 extension HostPort {
-    /// Describes a result of `bindErrno` for the address that the setting `key` names.
-    func bindFailure(errno code: Int32, key: String) -> CommandError {
+    /// Describes a result of `bindErrno`.
+    func bindFailure(errno code: Int32, setting: ListenSetting) -> CommandError {
         let reason =
             switch code {
-            case EADDRINUSE: CommandPhrase.addressInUse(key: key)
+            case EADDRINUSE: CommandPhrase.addressInUse(key: setting.key, variable: setting.variable)
             case EACCES: CommandPhrase.privilegedPort
             default: CommandPhrase.nonLocalAddress
             }

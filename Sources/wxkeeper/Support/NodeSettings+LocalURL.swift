@@ -11,9 +11,9 @@ extension NodeSettings {
         return HTTPURL(isTLS: false, address: address)
     }
 
-    /// The addresses that the node binds, with the keys that set them.
-    var listenAddresses: [(key: String, address: HostPort)] {
-        guard let publicAddress else { return [("node.listen", listen)] }
-        return [("node.listen", listen), ("node.public", publicAddress)]
+    /// The addresses that the node binds, with their settings.
+    var listenAddresses: [(setting: ListenSetting, address: HostPort)] {
+        guard let publicAddress else { return [(.listen, listen)] }
+        return [(.listen, listen), (.public, publicAddress)]
     }
 }
