@@ -107,7 +107,8 @@ final class StateFile: Sendable {
 
     /// Returns nil if the directory or the file is missing.
     ///
-    /// A directory that we cannot enter is an error, because the file may be in it.
+    /// A directory that we can see but not enter is an error, because the file may be in it. One that we cannot even
+    /// see counts as missing, so that a cluster node still starts on a failed disk or with another user's `HOME`.
     static func readIfPresent(_ name: String, in folder: String) throws(StoreError) -> Data? {
         guard FileManager.default.fileExists(atPath: folder) else { return nil }
         let path = "\(folder)/\(name)"

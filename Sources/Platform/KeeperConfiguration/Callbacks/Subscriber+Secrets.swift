@@ -28,7 +28,9 @@ extension Subscriber {
         patch[at: path] = .list(completed)
     }
 
-    /// Restores nothing for a new destination, or an admin could redirect the secrets to their own server.
+    /// Restores the stored secrets if the destination is unchanged.
+    ///
+    /// Without that condition, an admin could redirect the secrets to their own server.
     private static func restoringSecrets(
         in settings: [String: JSONValue],
         from previous: [String: JSONValue]
@@ -46,7 +48,8 @@ extension Subscriber {
 
     /// Names the settings that keep their stored values.
     ///
-    /// An edit that sets a key keeps only what it sends back as it was shown. Any other edit keeps every secret in use.
+    /// An edit that sets `token` or `aes-key` keeps only what it sends back as it was shown. Any other edit keeps
+    /// every secret in use.
     private static func secretsToKeep(in settings: [String: JSONValue], isURLAsShown: Bool) -> [String] {
         let sentKeys = ["token", "aes-key"].filter { settings[$0] != nil }
         let redactedKeys = sentKeys.filter { settings[$0] == .text(redacted) }
