@@ -387,6 +387,8 @@ package struct Node: Sendable {
     // MARK: Asking the last leader
 
     private mutating func handleResponse(to forward: Forward, _ response: RefreshResponse?) {
+        // The response to a nudge says nothing about the token or the leader.
+        guard forward.request.reason != .nudge else { return }
         guard let policy = credentials[forward.request.credentialID]?.policy else { return }
         credentials.handleResponse(to: forward, response, &context)
 

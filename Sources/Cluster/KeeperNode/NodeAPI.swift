@@ -27,6 +27,11 @@ package protocol NodeAPI: Sendable {
     /// returns `noLeader` immediately.
     func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse
 
+    /// Asks the leader to check the app's token now rather than at its next routine check.
+    ///
+    /// This is best effort. Checks have a quota, so the caller must limit how often it nudges.
+    func nudge(_ app: AppID)
+
     /// Raises an alarm, and checks for a fault, because WeChat rejected this node's IP address in a gateway call.
     ///
     /// Pass nil to clear the alarm.

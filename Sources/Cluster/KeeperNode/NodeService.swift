@@ -336,6 +336,10 @@ extension NodeService: NodeAPI {
         return response ?? .noLeader
     }
 
+    package func nudge(_ app: AppID) {
+        inbox.post(.refresh(RefreshRequest(app: app, reason: .nudge), isForwarded: false, caller: nil))
+    }
+
     package func recordAddressRejection(_ failure: FetchFailure?, app: AppID) {
         alarms.setAddressRejection(failure?.naming(name), of: app)
         if failure != nil {

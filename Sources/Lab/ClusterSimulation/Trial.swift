@@ -73,6 +73,7 @@ package struct Trial: Sendable {
         if let trace {
             startTracing(world, to: trace)
         }
+        world.startNudgingByChance()
         let faults = script()
         return Outcome(violation: world.violation, faults: faults, rotations: world.weChat.rotations)
     }
@@ -94,6 +95,7 @@ package struct Trial: Sendable {
         if let trace {
             startTracing(world, to: trace)
         }
+        world.startNudgingByChance()
         warmUp(world, isQuiet: scenario.isQuiet)
 
         let faults = Storm(kind, scenario, in: world, trace: trace).run()
@@ -133,6 +135,22 @@ package struct Trial: Sendable {
                 trace("\(world.now) \(node.name) \(summary)")
             }
         }
+    }
+}
+
+extension World {
+    /// Starts nudges in half of the worlds, so that the others still show that no repair depends on them.
+    fileprivate func startNudgingByChance() {
+        if chance(0.5) {
+            keepNudging()
+        }
+    }
+
+    /// Nudges far more often than the nodes' budgets would allow.
+    private func keepNudging() {
+        let node = pick(nodes)
+        node.nudge(pick(node.credentials).id.app)
+        after(between(0, 4), keepNudging)
     }
 }
 

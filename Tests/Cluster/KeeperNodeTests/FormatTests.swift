@@ -70,6 +70,7 @@ import Testing
         #"{"refresh": {"_0": {"credentialID": "wx1#jsapi", "held": "ff", "reason": {"renewal": {}}}}}"#,
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"forced": {}}}}}"#,
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"lookup": {}}}}}"#,
+        #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"nudge": {}}}}}"#,
         #"{"stepDown": {"client": "ops"}}"#,
         #"{"status": {}}"#,
         #"{"hasValidKey": {"client": "shop"}}"#,

@@ -201,6 +201,47 @@ import Testing
         }
     }
 
+    // MARK: Nudges
+
+    @Test(arguments: [
+        http("GET /cgi-bin/token?\(form)"),
+        http("GET /token?\(form)"),
+        http(stable, body: json()),
+        http(stable + "/", body: json()),
+        http("GET /cgi-bin/gettoken?corpid=ww1&corpsecret=corp-key"),
+    ])
+    func `two token requests at the same time cause one nudge`(request: String) async throws {
+        try await TestServer.with { node in
+            _ = try await node.send(request)
+            _ = try await node.send(request)
+            #expect(node.fake.nudgeCount == 1)
+        }
+    }
+
+    @Test func `a request in the token's last five minutes causes no nudge`() async throws {
+        try await TestServer.with { node throws in
+            node.fake.with { $0.now = .seconds(3700 - 300) }
+            #expect(try await node.get("/cgi-bin/token?\(Self.form)")["expires_in"] == "300")
+            #expect(node.fake.nudgeCount == 0)
+        }
+    }
+
+    @Test func `our own API, passes, tickets and force_refresh cause no nudge`() async throws {
+        let caller = TestConfiguration.client("caller", "apps: all, can: [call]")
+        try await TestServer.with(TestConfiguration.standard + caller) { node in
+            let replies = [
+                try await node.get("/token", key: "shop-key"),
+                try await node.send(http("\(Self.login)&appid=wx1&secret=caller-key")),
+                try await node.get("/cgi-bin/ticket/getticket?type=jsapi&access_token=token-wx1"),
+                try await node.send(forcedRefresh(by: "shop")),
+            ]
+            #expect(replies.allSatisfy { $0["expires_in"] != nil })
+            #expect(node.fake.nudgeCount == 0)
+        }
+    }
+
+    // MARK: Helpers
+
     private func forcedRefresh(by client: String) -> String {
         http(Self.stable, body: Self.json(secret: "\(client)-key", adding: #","force_refresh":true"#))
     }

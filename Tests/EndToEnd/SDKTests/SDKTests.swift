@@ -56,6 +56,30 @@ struct SDKTests {
         }
     }
 
+    @Test(arguments: [TokenType.classic, .stable])
+    func `wechatpy loses no call to a revoked token if only its token URL is changed`(type: TokenType) async throws {
+        var plan = ClusterPlan()
+        plan.apps = [LabApp("wxshop", type)]
+        plan.watch = .seconds(3600)
+        // wechatpy retries without a pause until its stack overflows, so the latency sets how long it keeps asking.
+        plan.latency = .milliseconds(20)
+
+        try await Cluster.with(plan) { cluster in
+            let environment = [
+                "URL": try await cluster.followers()[0].http.url,
+                "KEY": plan.key,
+                "APPID": "wxshop",
+                "WECHAT": cluster.wechat.url,
+                "REVOKED": try await cluster.token(of: "wxshop"),
+            ]
+            cluster.wechat.revoke("wxshop")
+
+            let script = SDKPaths.programs + "/token_url.py"
+            try await ProcessResult(running: SDKPaths.python, ["-B", script], environment: environment).checked()
+            #expect(cluster.wechat.messages == ["hello": 1])
+        }
+    }
+
     // MARK: Login
 
     private let loginClients: [SDKCaller.Language: [String]] = [

@@ -26,6 +26,7 @@ final class FakeNode: NodeAPI {
         /// While this is true, `refresh` does not return.
         var isHoldingRefreshes = false
         var refreshRequests: [RefreshRequest] = []
+        var nudgeCount = 0
         var stepDownOutcome = StepDownOutcome.noPeer
         /// The leader's response to a forwarded step-down, or nil to simulate a timeout.
         var forwardedOutcome: StepDownOutcome?
@@ -65,6 +66,7 @@ final class FakeNode: NodeAPI {
     // MARK: Test controls
 
     var refreshRequests: [RefreshRequest] { with { $0.refreshRequests } }
+    var nudgeCount: Int { with { $0.nudgeCount } }
     var addressRejections: [AppID: FetchFailure] { with { $0.addressRejections } }
 
     /// Replaces the clients and the apps, but not their tokens.
@@ -185,6 +187,10 @@ final class FakeNode: NodeAPI {
         }
         guard case .token(let new) = read(id) else { return .unknownApp }
         return .token(.init(credential: new.credential, time: now, isRefreshed: isRefreshed, isStillValid: false))
+    }
+
+    func nudge(_ app: AppID) {
+        with { $0.nudgeCount += 1 }
     }
 
     func stepDown(for client: String) async -> StepDownOutcome {

@@ -164,6 +164,12 @@ struct CredentialPool {
             return
         }
 
+        if request.reason == .nudge {
+            update(id, &context) { keeper, context in keeper.nudge(isForwarded: isForwarded, &context) }
+            context.respond(to: waiter, with: .nothingToOffer)
+            return
+        }
+
         if request.reason.needsCheck {
             entries[id]?.keeper.reportArrived(isForwarded: isForwarded, context)
         }

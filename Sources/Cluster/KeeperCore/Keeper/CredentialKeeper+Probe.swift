@@ -28,6 +28,27 @@ extension CredentialKeeper {
         polling.askLeaderSoon()
     }
 
+    /// Brings the routine check forward, or asks the leader to do so.
+    ///
+    /// The nudge is dropped unless all else works, so that it cannot disturb a back-off or the handling of an outage.
+    mutating func nudge(isForwarded: Bool, _ context: inout NodeContext) {
+        let isWatched = context.schedule.watch != .zero
+        guard isWatched, !context.situation.isStoreUnavailable else { return }
+
+        switch duty(context) {
+        case .lead:
+            // A stable token's routine check needs no probe. WeCom's would fall back to a fetch, which is throttled.
+            let areRoutineProbesFailing = policy.watchMethod != .fetch && watch.failedProbes > 0
+            guard !areRoutineProbesFailing, !retry.isFailing else { return }
+            watch.bringRoutineCheckForward(to: context.now)
+        case .follow:
+            guard !isForwarded, let leader = context.otherLastLeader else { return }
+            forward(RefreshRequest(credentialID: id, reason: .nudge), to: leader, &context)
+        case .ask, .standIn:
+            break
+        }
+    }
+
     mutating func probe(_ context: inout NodeContext) {
         guard let current else { return }
         let settlesReport = isReported || watch.hasUncheckedReport

@@ -38,6 +38,9 @@ extension CredentialKeeper {
             let response = responseToReport(request.reason, of: reported, since: since, context)
             guard response?.isUnableToFetch == true else { return response }
             return expectsHelp(since: since, isForwarded: isForwarded, context) ? nil : response
+        case .nudge:
+            // `CredentialPool` responds itself, so a nudge never waits here.
+            return .nothingToOffer
         case .forced:
             return responseToForcedRefresh(since: since, context)
         case .renewal:

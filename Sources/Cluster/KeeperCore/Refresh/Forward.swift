@@ -6,5 +6,10 @@ package struct Forward: Hashable, Sendable {
     var sentAt: Instant
 
     /// How long to wait for the response.
-    package var timeout: Duration { request.reason.isBetweenNodes ? Schedule.responseWait : Schedule.maxRefreshWait }
+    package var timeout: Duration {
+        switch request.reason {
+        case .report, .suspicion, .forced: Schedule.maxRefreshWait
+        case .nudge, .renewal, .lookup: Schedule.responseWait
+        }
+    }
 }

@@ -11,6 +11,11 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
         ///
         /// Some always do, so unlike a report, this is also answered by a check that ended just before.
         case suspicion(Fingerprint)
+        /// A program has asked for the token on a drop-in path, perhaps because WeChat rejected it.
+        ///
+        /// This only brings the routine check forward. Unlike a report, it is no evidence that the token is dead.
+        /// Nothing waits for the response, and a lost nudge is not an error.
+        case nudge
         /// An operator wants a new token even if the current one works.
         case forced
         /// A node cannot get the credential from the store, so it asks the last leader.
@@ -28,7 +33,7 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
         var needsCheck: Bool {
             switch self {
             case .report, .suspicion: true
-            case .forced, .renewal, .lookup: false
+            case .nudge, .forced, .renewal, .lookup: false
             }
         }
     }

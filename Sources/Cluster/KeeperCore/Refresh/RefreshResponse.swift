@@ -17,11 +17,11 @@ package enum RefreshResponse: Hashable, Codable, Sendable {
     /// The app is not configured on this node or on the leader.
     case unknownApp
 
-    // These are sent only to other nodes.
+    // No client gets these.
 
     /// The ticket cannot be fetched here, because this node does not have the app's token.
     case lacksParentToken
-    /// The response to a lookup if this node has no trusted credential.
+    /// The response to a nudge, and to a lookup if this node has no trusted credential.
     case nothingToOffer
 
     /// The credential to use.

@@ -91,7 +91,7 @@ struct ActionPerformer: Sendable {
         do {
             return try await peers.send(forward)
         } catch {
-            if !Task.isCancelled {
+            if !Task.isCancelled, forward.request.reason != .nudge {
                 forwardLogger.log(error)
             }
             return nil

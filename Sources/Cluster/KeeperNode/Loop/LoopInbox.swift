@@ -24,7 +24,8 @@ struct LoopInbox: Sendable {
         /// The observer gets an update after this event and every later one, until its stream is finished. A directory
         /// takes effect together with the event that tells the core about its apps.
         case event(Event, observer: Observer? = nil, directory: Directory? = nil)
-        case refresh(RefreshRequest, isForwarded: Bool, caller: Caller)
+        /// The caller is nil if nothing waits for the response.
+        case refresh(RefreshRequest, isForwarded: Bool, caller: Caller?)
         /// An entry for the history. It goes through the loop, because only the core can estimate the store's time.
         case operatorRequest(HistoryEntry)
     }

@@ -83,7 +83,7 @@ package struct NodeMetrics: Sendable {
         case (.probe, .probeCompleted(_, let outcome)), (.checkAddress, .addressChecked(_, let outcome)):
             calls.record(duration)
             callResults["probe", default: LabeledCounter()].increment(CallResult(outcome))
-        case (.forward, .forwarded(_, let response)):
+        case (.forward(let forward), .forwarded(_, let response)) where forward.request.reason != .nudge:
             forwards.record(duration)
             forwardResults.increment(ForwardResult(response))
         default:

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 package import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import Localization
 
 /// Issues the passes that clients with the `call` permission get instead of tokens.
@@ -41,10 +42,13 @@ struct DropInController: Sendable {
     /// The silenceper SDK subtracts 1500 and fails if too little is left. PowerWeChat subtracts 500 and treats a
     /// negative time as "never expires".
     private static let minTicketSeconds = 1800
+    /// Every cache asks again in a token's last minutes, so such a request is no sign of a rejection.
+    private static let cacheMarginSeconds: Int64 = 300
 
     let tokens: Tokens
     let passes: any PassProvider
     let limiter: RateLimiter
+    private let nudgeBudget = NudgeBudget()
 
     // MARK: Tokens
 
@@ -85,7 +89,7 @@ struct DropInController: Sendable {
             let current = try tokens.reading(of: login.app).credential.fingerprint
             _ = try await tokens.refresh(login.app, because: .suspicion(current))
         }
-        return Response(try grant(login))
+        return Response(try grant(login, mayNudge: !isForced))
     }
 
     private func stableTokenParameters(of request: ReadRequest) throws(APIError) -> (RequestParameters, isForced: Bool)
@@ -158,7 +162,8 @@ struct DropInController: Sendable {
 
     private func grant(
         _ login: Login,
-        after start: consuming FlatJSON = FlatJSON()
+        after start: consuming FlatJSON = FlatJSON(),
+        mayNudge: Bool = true
     ) throws(APIError) -> JSONResponse {
         var json = start
         if login.client.can(.call) {
@@ -167,9 +172,19 @@ struct DropInController: Sendable {
             return JSONResponse(json)
         }
         let reading = try tokens.reading(of: login.app)
+        if mayNudge, reading.expiresIn > Self.cacheMarginSeconds {
+            nudge(login.app.id)
+        }
         json.add("access_token", reading.credential.token.secret)
         json.add("expires_in", Int(reading.expiresIn))
         return JSONResponse(json, epoch: reading.credential.epoch)
+    }
+
+    /// Requests a check of the token, because an unmodified program asks again instead of reporting a rejection.
+    private func nudge(_ app: AppID) {
+        if nudgeBudget.spend(for: app, at: tokens.node.now) {
+            tokens.node.nudge(app)
+        }
     }
 
     // MARK: Tickets

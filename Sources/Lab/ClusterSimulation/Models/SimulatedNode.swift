@@ -201,6 +201,10 @@ final class SimulatedNode {
         }
     }
 
+    func nudge(_ app: AppID) {
+        requestRefresh(RefreshRequest(app: app, reason: .nudge))
+    }
+
     func handle(_ event: Event) {
         // A confirmation is valid only for a call that immediately follows it.
         announced = event.confirmedAnnouncement

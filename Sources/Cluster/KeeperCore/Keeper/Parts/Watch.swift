@@ -53,6 +53,10 @@ struct Watch {
         hasUncheckedReport = true
     }
 
+    mutating func bringRoutineCheckForward(to time: Instant) {
+        nextRoutineCheck = min(nextRoutineCheck, time)
+    }
+
     mutating func requestExtraCheck(at time: Instant, _ schedule: Schedule) {
         // Frequent leadership changes must not cause a flood of probes.
         let earliest = lastProbeEnd.map { $0 + schedule.fastCheckInterval } ?? .origin
