@@ -11,7 +11,8 @@ package import KeeperCore
 /// - No node reverts to an older token, or forgets which app a served token belongs to.
 /// - No node overestimates a token's nominal expiry, unless Redis's clock has jumped. Only `renewals` also compares
 ///   `expires_in` with the moment at which the token really ends.
-/// - Every caller gets exactly one response, on time, and a report of a dead token never gets that token back.
+/// - Every caller gets exactly one response, on time.
+/// - A report of a dead token never gets `still_valid`. It gets that token back only if WeChat has returned it since.
 ///
 /// Worlds with long-lived tokens end with a `PartialFailure`, which checks where the load balancers send requests.
 package struct Trial: Sendable {

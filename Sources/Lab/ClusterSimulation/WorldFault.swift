@@ -62,7 +62,7 @@ extension World {
             redis.clockOffset += pick([-3600, -20, 20, 3600])
             expects.trueExpiry = false
 
-        case .revoke: weChat.revoke(CredentialID(id.app))
+        case .revoke: weChat.revoke(CredentialID(id.app), returningItUntil: now + pick([0, 0, 12]))
         case .externalFetch: _ = weChat.fetch(CredentialID(id.app), .classic, at: now)
         case .rejectProbes:
             weChat.rejectsProbes = true

@@ -120,6 +120,22 @@ import Testing
         #expect(cluster.time { cluster.serves() } < 3)
     }
 
+    @Test(arguments: [CredentialSpec.stable, .wecom], [true, false])
+    func `a rejected token that WeChat keeps returning is not called valid`(spec: CredentialSpec, hasRedis: Bool) {
+        let cluster = SimulatedCluster([spec])
+        cluster.world.redis.isOffline = !hasRedis
+        cluster.world.weChat.revoke(spec.id, returningItUntil: .infinity)
+        let report = RefreshRequest(credentialID: spec.id, reason: .report(cluster.token(spec.id)))
+        var responses: Set<ResponseKind> = []
+        cluster.run(for: 30, every: 0.05) {
+            cluster.world.pick(cluster.running).requestRefresh(report) { responses.insert(ResponseKind($0)) }
+        }
+
+        #expect(responses == [.current])
+        #expect(cluster.probes <= 15)
+        #expect(cluster.rotations.isEmpty)
+    }
+
     @Test func `force_refresh does not wait for another check`() {
         let cluster = SimulatedCluster([.stable])
         for _ in 1...3 {

@@ -46,6 +46,16 @@ import WeChatAPI
         #expect(message.advice()?.hasPrefix("fetching one takes a few seconds") == true)
     }
 
+    @Test func `only stable tokens that died early get the advice to force a refresh`() {
+        let alarms: [ClusterAlarm] = [
+            .externalRotation(CredentialID(shop), isSingleNode: false, isStable: false),
+            .externalRotation(CredentialID(AppID("wx2")), isSingleNode: false, isStable: true),
+        ]
+        let texts = AlarmGroup.groups(of: alarms).map { $0.representative.message.sentence() }
+
+        #expect(texts.map { $0.contains("wxkeeper refresh") } == [false, true])
+    }
+
     @Test func `a Redis error mentions stopped renewals only if it affects them`() {
         let rejection = StoreRejection.redis(.noPermission).message
 

@@ -190,7 +190,9 @@ private func makeWebhook(
 }
 
 private func makeReport(_ state: AlarmReport.State = .raised, appCount: Int = 1) -> AlarmReport {
-    let alarms = appIDs(count: appCount).map { ClusterAlarm.externalRotation(CredentialID($0), isSingleNode: false) }
+    let alarms = appIDs(count: appCount).map { app in
+        ClusterAlarm.externalRotation(CredentialID(app), isSingleNode: false, isStable: false)
+    }
     return AlarmReport(state: state, alarms: alarms.described)
 }
 

@@ -212,7 +212,7 @@ extension CredentialKeeper {
         if let old = current, old.token == new.token {
             if liveness.isDead {
                 liveness.revive()
-                watch.cacheProbeResult(failure: nil, startedAt: fetch.startedAt, at: context.now)
+                watch.cacheResult(.returnedAgain, startedAt: fetch.startedAt, at: context.now)
             }
             if shouldStore(new, sameValueAs: old, from: fetch, at: context.now) {
                 adoptAndStore(new, from: fetch, &context)

@@ -73,10 +73,11 @@ extension CredentialKeeper {
             if shouldAdopt(theirs, inResponseTo: forward.request) {
                 adopt(theirs, context)
             }
-            // The response to a suspicion may come from a check that is older than the report.
-            let isFreshCheck = grant.isStillValid && forward.request.reason.isReport
+            // Only a report counts, because the response to a suspicion may come from an older check.
+            let isFreshCheck = response.returnsToken(reportedIn: forward.request)
             if isFreshCheck, watch.hasUncheckedReport, theirs.token == current?.token {
-                watch.cacheProbeResult(failure: nil, startedAt: forward.sentAt, at: context.now)
+                let verdict: Watch.Verdict = grant.isStillValid ? .valid : .returnedAgain
+                watch.cacheResult(verdict, startedAt: forward.sentAt, at: context.now)
             }
         }
         // The leader's error may arrive just after we have stopped waiting for it.

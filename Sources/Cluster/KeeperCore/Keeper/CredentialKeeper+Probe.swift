@@ -67,7 +67,8 @@ extension CredentialKeeper {
         if case .dead = outcome {
             watch.clearCachedResult()
         } else if settlesReport {
-            watch.cacheProbeResult(failure: outcome.failure, startedAt: startedAt, at: context.now)
+            let verdict = outcome.failure.map(Watch.Verdict.probeFailed) ?? .valid
+            watch.cacheResult(verdict, startedAt: startedAt, at: context.now)
         }
 
         switch outcome {

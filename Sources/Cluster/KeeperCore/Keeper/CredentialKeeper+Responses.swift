@@ -71,9 +71,11 @@ extension CredentialKeeper {
 
         // The caller has reported our current token. Only a recent probe can tell whether it is really dead.
         guard let cached = watch.cachedResult, now < cached.until else { return nil }
-        if let failure = cached.failure { return .unreachable(failure, retryAfter: cached.until - now) }
+        if case .probeFailed(let failure) = cached.verdict {
+            return .unreachable(failure, retryAfter: cached.until - now)
+        }
         if reason.isReport, cached.startedAt < since { return nil }
-        return grant(since: since, isStillValid: true, context)
+        return grant(since: since, isStillValid: cached.verdict == .valid, context)
     }
 
     /// The response when there is no usable token, or nil if the next fetch is soon enough for callers to wait for it.

@@ -37,9 +37,10 @@ package enum RefreshResponse: Hashable, Codable, Sendable {
         package var isStillValid: Bool
     }
 
-    var isStillValid: Bool {
+    /// Whether `request` is a report, and this response has the same token because a check found no better one.
+    func returnsToken(reportedIn request: RefreshRequest) -> Bool {
         guard case .token(let grant) = self else { return false }
-        return grant.isStillValid
+        return request.reason == .report(grant.credential.fingerprint)
     }
 
     /// Whether there is no point in retrying, even with another leader.

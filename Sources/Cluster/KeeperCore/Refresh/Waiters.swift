@@ -140,7 +140,7 @@ struct Waiters {
 
     /// Responds to a group's callers.
     ///
-    /// A token that was valid at `checkedAt` may have died since, so reports that arrived later keep waiting.
+    /// The token may have died since `checkedAt`, so reports that arrived later keep waiting instead of getting it.
     private mutating func close(
         _ index: Int,
         with response: RefreshResponse,
@@ -149,7 +149,7 @@ struct Waiters {
     ) {
         var group = groups.remove(at: index)
         var late: [Caller] = []
-        if let checkedAt, response.isStillValid, group.request.reason.isReport {
+        if let checkedAt, response.returnsToken(reportedIn: group.request) {
             late = group.callers.filter { $0.arrivedAt > checkedAt }
         }
         for caller in group.callers.dropLast(late.count) {

@@ -29,7 +29,7 @@ package enum ClusterAlarm: Hashable, Sendable {
     /// WeChat rejects calls that use the token, because the node's address is not on the allow-list.
     case addressRejected(CredentialID, FetchFailure)
     /// The token became invalid although no node in this cluster replaced it.
-    case externalRotation(CredentialID, isSingleNode: Bool)
+    case externalRotation(CredentialID, isSingleNode: Bool, isStable: Bool)
 
     /// The alarm names exposed to monitoring, most serious first.
     package enum Kind: String, Sendable, CaseIterable {
@@ -73,7 +73,7 @@ package enum ClusterAlarm: Hashable, Sendable {
     package var credentialID: CredentialID? {
         switch self {
         case .noToken(let id, _), .classicExpiring(let id, _), .stopped(let id, _), .failing(let id, _),
-            .addressRejected(let id, _), .externalRotation(let id, _):
+            .addressRejected(let id, _), .externalRotation(let id, _, _):
             id
         default:
             nil

@@ -181,7 +181,7 @@ package struct CredentialState: Equatable, Sendable {
             alarms.append(isStopped ? .stopped(id, lastFailure) : .failing(id, lastFailure))
         }
         if let lastEarlyDeath, now - lastEarlyDeath < Schedule.earlyDeathRetention {
-            alarms.append(.externalRotation(id, isSingleNode: isSingleNode))
+            alarms.append(.externalRotation(id, isSingleNode: isSingleNode, isStable: spec.tokenType == .stable))
         }
         return alarms
     }

@@ -9,11 +9,16 @@ struct AlarmGroup {
     /// The fields that must match for alarms to share a message.
     private enum Key: Hashable {
         case single(ClusterAlarm)
+        case externalRotation(isStable: Bool)
         case credentials(ClusterAlarm.Kind, noun: String, FetchFailure.Reason?, NodeName?, address: Excerpt?)
 
         init(_ alarm: ClusterAlarm) {
             guard let id = alarm.credentialID else {
                 self = .single(alarm)
+                return
+            }
+            if case .externalRotation(_, _, let isStable) = alarm {
+                self = .externalRotation(isStable: isStable)
                 return
             }
             let error = alarm.failure?.weChatError

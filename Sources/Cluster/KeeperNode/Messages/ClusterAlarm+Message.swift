@@ -106,8 +106,8 @@ extension ClusterAlarm {
             failure.isCheck ? failure.message : .renewalFailed(app, cause: failure.messageWithTurns)
         case .addressRejected(_, let failure):
             failure.message
-        case .externalRotation(_, let isSingleNode):
-            isSingleNode ? .externalRotationOnSingleNode : .externalRotation
+        case .externalRotation(_, let isSingleNode, let isStable):
+            .externalRotationAlarm(isSingleNode: isSingleNode, isStable: isStable)
         }
     }
 }
@@ -158,6 +158,19 @@ extension Message {
             summary: Localized(en: "cannot renew the \(app.noun): \(cause)", zh: "\(app.noun) 刷新失败：\(cause)"),
             cause: cause
         )
+    }
+
+    fileprivate static func externalRotationAlarm(isSingleNode: Bool, isStable: Bool) -> Message {
+        var message = isSingleNode ? externalRotationOnSingleNode : externalRotation
+        if isStable {
+            // `stable_token` may keep returning a token that WeChat rejects, until we send `force_refresh`.
+            let refresh = Localized(
+                en: "if no other program fetches tokens and calls keep failing, run `wxkeeper refresh APPID`",
+                zh: "如果没有其他程序获取 token，调用却一直失败，请执行 `wxkeeper refresh APPID`"
+            )
+            message.advice = message.advice?.followed(by: refresh)
+        }
+        return message
     }
 
     static let externalRotation = Message(

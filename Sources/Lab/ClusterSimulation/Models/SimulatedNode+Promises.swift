@@ -10,13 +10,17 @@ extension SimulatedNode {
 
     /// Checks that a response is correct and on time.
     ///
-    /// `deadline` is in true time, and is extended if the process is frozen.
-    func check(_ response: RefreshResponse, to request: RefreshRequest, isTrueReport: Bool, deadline: Double) {
+    /// `sentAt` is in true time. The deadline is extended if the process is frozen.
+    func check(_ response: RefreshResponse, to request: RefreshRequest, isTrueReport: Bool, sentAt: Double) {
+        let deadline = sentAt + seconds(until: now + Schedule.maxRefreshWait)
         world.expect(world.now < max(deadline, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
 
-        if case .token(let grant) = response, request.reason == .report(grant.credential.fingerprint) {
-            world.expect(grant.isStillValid, "\(name) returned a reported token without checking it")
+        guard case .token(let grant) = response, request.reason == .report(grant.credential.fingerprint) else { return }
+        if grant.isStillValid {
             world.expect(!isTrueReport, "\(name) called a token valid that was dead before the report")
+        } else {
+            let isChecked = world.weChat.hasReturnedAgain(grant.credential.token, since: sentAt)
+            world.expect(isChecked, "\(name) returned a reported token without checking it")
         }
     }
 

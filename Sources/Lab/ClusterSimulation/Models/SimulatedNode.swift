@@ -190,11 +190,11 @@ final class SimulatedNode {
         then receive: @escaping (RefreshResponse) -> Void = { _ in }
     ) {
         after(0) { [self] in
-            let deadline = world.now + Schedule.maxRefreshWait.inSeconds / clockRate
+            let sentAt = world.now
             let isTrueReport = namesDeadToken(request)
             lastCaller += 1
             callers[lastCaller] = { [unowned self] response in
-                check(response, to: request, isTrueReport: isTrueReport, deadline: deadline)
+                check(response, to: request, isTrueReport: isTrueReport, sentAt: sentAt)
                 receive(response)
             }
             handle(.refreshRequested(lastCaller, request, isForwarded: isForwarded))

@@ -9,6 +9,10 @@ struct WeChatModel {
         var expiry: Double
         /// Earlier than `expiry` if the token was replaced or revoked.
         var validUntil: Double
+        /// Until this time, fetches keep returning the token even though it is revoked.
+        var stuckUntil = 0.0
+        /// When a fetch last returned it again.
+        var returnedAt = 0.0
     }
 
     /// A credential's two most recent tokens, as indices into `issued`.
@@ -57,14 +61,20 @@ struct WeChatModel {
         return now < issued[index].validUntil
     }
 
+    func hasReturnedAgain(_ token: Token, since time: Double) -> Bool {
+        guard let index = Int(token.secret) else { return false }
+        return issued[index].returnedAt >= time
+    }
+
     func hasIssued(_ token: Token, before other: Token) -> Bool {
         guard let index = Int(token.secret), let otherIndex = Int(other.secret) else { return false }
         return index < otherIndex
     }
 
-    mutating func revoke(_ id: CredentialID) {
+    mutating func revoke(_ id: CredentialID, returningItUntil end: Double = 0) {
         guard let newest = series[id]?.newest else { return }
         issued[newest].validUntil = 0
+        issued[newest].stuckUntil = min(end, issued[newest].expiry - overlap)
     }
 
     // MARK: API
@@ -86,11 +96,14 @@ struct WeChatModel {
         }
 
         let renewalWindow = kind == .stable ? overlap : 0
-        guard let newest = series[id]?.newest, issued[newest].validUntil - now > renewalWindow else {
-            return issue(id, at: now)
-        }
+        guard let newest = series[id]?.newest else { return issue(id, at: now) }
+        let isCurrent = issued[newest].validUntil - now > renewalWindow
+        guard isCurrent || now < issued[newest].stuckUntil else { return issue(id, at: now) }
+
+        issued[newest].returnedAt = now
         if kind == .wecom, extendsWeComTokens {
-            issued[newest] = Issued(expiry: now + lifetime, validUntil: now + lifetime)
+            issued[newest].expiry = now + lifetime
+            issued[newest].validUntil = now + lifetime
             return .issued(token: Token(String(newest)), lifetime: .seconds(lifetime))
         }
         let claimsFullLifetime = id.isTicket || (kind == .wecom && overstatesWeComLifetime)

@@ -106,7 +106,7 @@ struct Liveness: Equatable {
 
     /// Marks the token as alive after WeChat returns it again.
     ///
-    /// WeChat never returns a dead token.
+    /// WeChat may still reject it in calls, but fetching again would not get us another.
     mutating func revive() {
         death = nil
     }

@@ -1,14 +1,21 @@
 /// Schedules a token's validity checks and keeps their latest results.
 struct Watch {
-    /// The result of probing a token that a caller reported.
+    /// The result of checking a token that a caller reported.
     ///
-    /// Nothing is cached if the token was dead.
+    /// Nothing is cached while the token is dead.
     struct CachedResult {
         var startedAt: Instant
         /// When the result expires, and reports may cause the next probe.
         var until: Instant
-        /// Why the probe failed, or nil if the token works.
-        var failure: FetchFailure?
+        var verdict: Verdict
+    }
+
+    enum Verdict: Equatable {
+        /// WeChat accepted the token in a probe.
+        case valid
+        /// No probe succeeded, but WeChat returned the same token when we tried to replace it.
+        case returnedAgain
+        case probeFailed(FetchFailure)
     }
 
     /// Why a probe could not tell whether the token works.
@@ -74,7 +81,7 @@ struct Watch {
         nextExtraCheck = now + Schedule.lateness
     }
 
-    /// Postpones the checks, because a token that WeChat has just returned is known to work.
+    /// Postpones the checks, because a token that WeChat has just returned should work.
     mutating func fetchSucceeded(_ policy: TokenPolicy, _ context: NodeContext) {
         nextRoutineCheck = context.nextWatch(policy)
         nextExtraCheck = .never
@@ -113,8 +120,8 @@ struct Watch {
         }
     }
 
-    mutating func cacheProbeResult(failure: FetchFailure?, startedAt: Instant, at now: Instant) {
-        cachedResult = CachedResult(startedAt: startedAt, until: now + Schedule.probeSpacing, failure: failure)
+    mutating func cacheResult(_ verdict: Verdict, startedAt: Instant, at now: Instant) {
+        cachedResult = CachedResult(startedAt: startedAt, until: now + Schedule.probeSpacing, verdict: verdict)
         hasUncheckedReport = false
     }
 
