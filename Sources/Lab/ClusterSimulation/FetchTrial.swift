@@ -106,8 +106,9 @@ struct FetchTrial {
     /// Makes a token's fetches fail at some nodes, and returns how many those are.
     private func breakFetches(of id: CredentialID, andChecks breaksChecks: Bool = false) -> Int {
         let failing = world.nodes.filter { _ in world.chance(0.6) }
+        let failures = id == CredentialSpec.wecom.id ? CallOutcome.failures + [.weComRateLimit] : CallOutcome.failures
         for node in failing {
-            node.failingFetches[id] = world.pick(CallOutcome.failures)
+            node.failingFetches[id] = world.pick(failures)
             node.failingChecks[id] = breaksChecks ? world.pick([.timeout, .errorPage, .addressRejected]) : nil
         }
         return failing.count
@@ -124,4 +125,12 @@ extension CallOutcome {
         .rejected(Rejection(failure: .addressRejected, reaction: .slowly)),
         .rejected(Rejection(errcode: 40125, .stop)),
     ]
+
+    /// A 45009 from WeCom's `gettoken`.
+    static let weComRateLimit = CallOutcome.rejected(
+        Rejection(
+            failure: FetchFailure(rejectedWith: WeChatError(.addressRateLimited, errcode: 45009)),
+            reaction: .nextMinute
+        )
+    )
 }

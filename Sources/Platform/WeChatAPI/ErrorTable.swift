@@ -24,6 +24,7 @@ enum ErrorTable {
         case -1: Entry(.busy, .backOff)
         case 45011, 45033: Entry(.rateLimited, .nextMinute)
         // WeCom counts per minute and hour: https://developer.work.weixin.qq.com/document/path/90454
+        // `WeChatReply` makes an exception for token fetches.
         case 45009 where isWeCom: Entry(.rateLimited, .nextMinute)
 
         // These persist until an operator fixes them, which can happen at any time.
@@ -42,6 +43,7 @@ enum ErrorTable {
         case 40001, 40091, 40125: Entry(.wrongSecret, .stop)
         case 40013, 2_000_002: Entry(.wrongAppID, .stop)
         case 48001, 48004: Entry(.apiForbidden, .stop)
+        case 48002 where isWeCom: Entry(.apiForbidden, .stop)
         case 50003, 301_007: Entry(.accountRestricted, .stop)
         case 61003, 61009...61011, 61023, 61024: Entry(.thirdPartyPlatform, .stop)
         case 40002, 41002, 41004, 43002, 43003, 44002, 47001: Entry(.malformedRequest, .stop)

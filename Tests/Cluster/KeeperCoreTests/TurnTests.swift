@@ -31,6 +31,17 @@ import Testing
         #expect(cluster.takeovers == 1)
     }
 
+    @Test(arguments: [true, false])
+    func `a follower renews the token if WeCom throttles the leader's address`(hasRedis: Bool) {
+        let cluster = SimulatedCluster([.wecom])
+        cluster.run(for: 7180)
+        cluster.leader.failingFetches[.wecom] = .weComRateLimit
+        cluster.world.redis.isOffline = !hasRedis
+
+        cluster.run(for: 25)
+        #expect(cluster.serves(.wecom))
+    }
+
     @Test func `a harmless report that no node could check delays a later repair by less than a minute`() {
         let cluster = SimulatedCluster([.stable])
         for node in cluster.running {
@@ -156,6 +167,20 @@ import Testing
             #expect(cluster.takeovers - 1 <= 20)
         }
         #expect(failedReads == 0)
+    }
+
+    @Test(arguments: [1, 20])
+    func `the lease rarely moves if WeCom throttles every node`(count: Int) {
+        let tokens = (1...count).map { CredentialSpec.token(of: "ww\($0)", .wecom) }
+        let cluster = SimulatedCluster(tokens, settles: false)
+        cluster.breakEverywhere(tokens, with: .weComRateLimit)
+
+        cluster.run(for: 3600)
+        #expect((3...10).contains(cluster.takeovers - 1))
+        if isLongRun {
+            cluster.run(for: 23 * 3600)
+            #expect(cluster.takeovers - 1 <= 20)
+        }
     }
 
     @Test(arguments: [1, 20])

@@ -190,6 +190,19 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         #expect(text.contains("bad <redacted>"))
     }
 
+    @Test(arguments: [
+        (CallKind.wecom, 45009, WeChatError.Kind.addressRateLimited),
+        (.wecom, 45011, .rateLimited),
+        (.wecom, 45033, .rateLimited),
+        (.ticket(.jsapi, with: Token("token")), 45009, .rateLimited),
+        (.ticket(.jsapi, with: Token("token")), 48002, .apiForbidden),
+    ])
+    func `WeCom's errcodes have their own meanings`(call: CallKind, errcode: Int, kind: WeChatError.Kind) async throws {
+        let failure = try await rejection(of: call, for: weComApp, errcode: errcode, errmsg: "").failure
+
+        #expect(failure.weChatError?.kind == kind)
+    }
+
     // MARK: Probes
 
     @Test(arguments: [40001, 40014, 42001])
@@ -228,11 +241,16 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         }
     }
 
-    /// Makes a token fetch fail with the given error, and returns the rejection.
-    private func rejection(errcode: Int, errmsg: String) async throws -> Rejection {
+    /// Makes a fetch fail with the given error, and returns the rejection.
+    private func rejection(
+        of call: CallKind = .classic,
+        for app: App = shop,
+        errcode: Int,
+        errmsg: String
+    ) async throws -> Rejection {
         try await SimulatorServer.run(apps: apps) { wechat in
-            wechat.arm(SimulatedFault(.body(#"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"#), endpoint: .token))
-            let outcome = try await makeAPI(wechat.url).fetch(shop, .classic, before: distantDeadline)
+            wechat.arm(SimulatedFault(.body(#"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"#)))
+            let outcome = try await makeAPI(wechat.url).fetch(app, call, before: distantDeadline)
             guard case .rejected(let rejection) = outcome else {
                 throw LabError("expected a rejection, got \(outcome)")
             }

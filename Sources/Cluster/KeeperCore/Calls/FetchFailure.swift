@@ -78,7 +78,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
 
     package var errcode: Int? { weChatError?.errcode }
 
-    /// Whether another node might succeed, which is so unless the cause is the store or one of WeChat's quotas.
+    /// Whether another node might succeed, which is so unless the cause is the store or a limit on the whole account.
     var mayBeLocal: Bool {
         switch reason {
         case .rejected(let error): error.kind != .quotaExhausted && error.kind != .rateLimited

@@ -6,6 +6,8 @@ package struct WeChatError: Hashable, Codable, Sendable {
     package enum Kind: String, Codable, Sendable {
         case busy
         case rateLimited
+        /// WeCom throttles token fetches, perhaps only from this node's IP address, so the nodes take turns.
+        case addressRateLimited
         case quotaExhausted
 
         /// The node's IP address is not on WeChat's allow-list.
