@@ -167,16 +167,22 @@ import Testing
         }
     }
 
-    @Test func `an old ticket reports half an hour left, but a token reports its real expiry`() async throws {
+    @Test(arguments: [
+        ([], "600"),
+        (["User-Agent: Apache-HttpClient/4.5.13"], "600"),
+        (["user-agent: Go-http-client/1.1"], "1800"),
+    ])
+    func `only a drop-in ticket's lifetime has a floor`(headers: [String], floor: String) async throws {
         let tickets = [
             "/cgi-bin/ticket/getticket?type=jsapi&access_token=token-wx1",
             "/cgi-bin/get_jsapi_ticket?access_token=token-hr",
+            "//cgi-bin/get_jsapi_ticket?access_token=token-hr",
             "/cgi-bin/ticket/get?type=agent_config&access_token=token-hr",
         ]
         try await TestServer.with { node throws in
             node.fake.with { $0.now = .seconds(3700 - 489) }
             for target in tickets {
-                #expect(try await node.get(target)["expires_in"] == "1800")
+                #expect(try await node.send(http("GET \(target)", headers))["expires_in"] == floor)
             }
             #expect(try await node.get("/cgi-bin/token?\(Self.form)")["expires_in"] == "489")
             #expect(try await node.get("/ticket?type=jsapi", key: "shop-key")["expires_in"] == "489")

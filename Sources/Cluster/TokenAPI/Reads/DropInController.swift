@@ -37,11 +37,6 @@ struct DropInController: Sendable {
         var client: Client { keyHolder.client }
     }
 
-    /// WeChat returns 7200 regardless of a ticket's age, and SDKs rely on that.
-    ///
-    /// The silenceper SDK subtracts 1500 and fails if too little is left. PowerWeChat subtracts 500 and treats a
-    /// negative time as "never expires".
-    private static let minTicketSeconds = 1800
     /// Every cache asks again in a token's last minutes, so such a request is no sign of a rejection.
     private static let cacheMarginSeconds: Int64 = 300
 
@@ -216,8 +211,18 @@ struct DropInController: Sendable {
         }
         var json = FlatJSON.success
         json.add("ticket", reading.credential.token.secret)
-        json.add("expires_in", max(Int(reading.expiresIn), Self.minTicketSeconds))
+        json.add("expires_in", max(Int(reading.expiresIn), minTicketSeconds(for: request)))
         return JSONResponse(json, epoch: reading.credential.epoch)
+    }
+
+    /// The lowest `expires_in` that we state for a ticket.
+    ///
+    /// WeChat returns 7200 regardless of a ticket's age, and SDKs rely on that. PowerWeChat subtracts 500, and treats a
+    /// negative time as "never expires". The silenceper SDK subtracts 1500, and fails if too little is left. Only Go's
+    /// HTTP client gets a floor that high, because other SDKs would then keep a ticket long after it has ended.
+    private func minTicketSeconds(for request: ReadRequest) -> Int {
+        let mayBeSilenceper = request.userAgent?.utf8.starts(with: "Go-http-client/".utf8) == true
+        return mayBeSilenceper ? 1800 : 600
     }
 
     /// Authorizes a ticket read.

@@ -9,6 +9,7 @@ package struct ReadRequest {
     package let path: String
     package let query: RequestParameters
     package let body: [UInt8]
+    package let userAgent: String?
     package let requester: Requester
     /// The client whose key is in `Authorization`, or nil on the drop-in paths, where the key is a parameter.
     package var client: Client?
@@ -27,6 +28,7 @@ extension ReadRequest {
             path: path,
             query: context.query,
             body: try await request.collectUnauthenticatedBody(),
+            userAgent: request.headers[.userAgent],
             requester: context.requester,
             client: context.client
         )

@@ -62,6 +62,7 @@ final class ReadResponder: Sendable {
             path: read.route.path,
             query: RequestParameters(query: read.query),
             body: body.map { Array(buffer: $0) } ?? [],
+            userAgent: read.request.head.headers.first(name: "User-Agent"),
             requester: requester
         )
         let ended = EndedRequest(
