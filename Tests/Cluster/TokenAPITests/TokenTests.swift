@@ -41,6 +41,7 @@ import WeChatAPI
             #expect(reply.header("X-Wxkeeper-Node") == "a")
             #expect(reply.header("X-Wxkeeper-Epoch") == "7")
             #expect(reply.header("Cache-Control") == "no-store")
+            #expect(reply.header("Vary") == "*")
         }
     }
 

@@ -10,7 +10,7 @@ extension Response {
     private static let droppedHeaders: Set = [
         "connection", "keep-alive", "proxy-connection", "transfer-encoding", "trailer", "upgrade", "content-length",
         "set-cookie", "alt-svc", "strict-transport-security", "access-control-allow-origin",
-        "date", "cache-control", "content-security-policy", "x-content-type-options", "x-wxkeeper-node",
+        "date", "cache-control", "vary", "content-security-policy", "x-content-type-options", "x-wxkeeper-node",
     ]
 
     /// Streams WeChat's response to the caller with backpressure.

@@ -19,11 +19,13 @@ final class StandardHeaders: Sendable {
     }
 
     func add(to headers: inout HTTPHeaders, closesConnection: Bool) {
-        headers.reserveCapacity(headers.count + 6)
+        headers.reserveCapacity(headers.count + 7)
         headers.add(name: "Date", value: date)
         headers.add(name: "X-Wxkeeper-Node", value: node.rawValue)
         if !headers.contains(name: "Cache-Control") {
             headers.add(name: "Cache-Control", value: "no-store")
+            // Some hosting panels make nginx ignore `Cache-Control`. It would then serve a token without a key.
+            headers.add(name: "Vary", value: "*")
         }
         headers.add(name: "X-Content-Type-Options", value: "nosniff")
         // Bodies from WeChat, subscribers and callers share the console's origin, so they must not run scripts. Only
