@@ -12,6 +12,27 @@
     private struct Poll {
         var votes: [Vote] = []
         var lastError = RedisError.timedOut
+
+        /// The votes with the highest epoch.
+        var newest: [Vote] {
+            let epoch = votes.map(\.epoch).max()
+            return votes.filter { $0.epoch == epoch }
+        }
+
+        /// The most common of the newest votes, which name several masters if there is a tie.
+        var winners: [Vote] {
+            let highestCount = newest.map(count).max()
+            return newest.filter { count(of: $0) == highestCount }
+        }
+
+        /// Whether a majority has responded, and the others are not needed to settle a disagreement.
+        func isDecided(among sentinelCount: Int) -> Bool {
+            let majority = sentinelCount / 2 + 1
+            guard votes.count >= majority, let winner = winners.first else { return false }
+            return count(of: winner) >= majority || newest.allSatisfy { $0 == winner }
+        }
+
+        private func count(of vote: Vote) -> Int { votes.count { $0 == vote } }
     }
 
     /// How long to keep using a master that the sentinels no longer report.
@@ -44,15 +65,17 @@
     /// A higher epoch wins immediately. A lower one usually comes from a sentinel that has not heard of a failover yet,
     /// and must not send us back to the old master. However, sentinels that were reinstalled count from zero again, so
     /// a lower epoch does win once no sentinel has confirmed ours for `catchUpTime`.
+    ///
+    /// At equal epochs the majority wins, because one sentinel may know the master by an address such as 127.0.1.1.
     func master() async throws(RedisError) -> RedisEndpoint {
         let poll = await pollMajority()
-        guard let latest = poll.votes.max(by: { $0.epoch < $1.epoch }) else {
+        guard let latest = poll.winners.first else {
             if case .errorReply = poll.lastError { throw .rejectedBySentinels }
             throw .noSentinel(cause: poll.lastError)
         }
 
         if let accepted, latest.epoch <= accepted.epoch {
-            if poll.votes.contains(accepted) {
+            if poll.winners.contains(accepted) {
                 unconfirmedSince = nil
                 return accepted.master
             }
@@ -73,7 +96,7 @@
         }
     }
 
-    /// Asks all sentinels, and returns as soon as a majority has responded or all have finished.
+    /// Asks all sentinels, and returns as soon as the poll is decided or all have finished.
     private func pollMajority() async -> Poll {
         // Use unstructured tasks, because a task group would wait for an unresponsive sentinel. Each step has a
         // timeout, so the tasks always finish.
@@ -94,7 +117,7 @@
             case .success(let vote): poll.votes.append(vote)
             case .failure(let error): poll.lastError = error
             }
-            if poll.votes.count > links.count / 2 { break }
+            if poll.isDecided(among: links.count) { break }
         }
         return poll
     }

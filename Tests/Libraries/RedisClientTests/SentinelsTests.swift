@@ -22,6 +22,25 @@ import Testing
         }
     }
 
+    @Test(arguments: 0...2)
+    func `the majority wins at equal epochs`(positionOfOutlier: Int) async throws {
+        try await withFakeServer([reply(master: "127.0.1.1", epoch: 0)]) { outlier in
+            try await withFakeServer([reply(master: "10.0.0.1", epoch: 0)]) { other in
+                var endpoints = [other, other]
+                endpoints.insert(outlier, at: positionOfOutlier)
+                let connector = RedisConnector(tls: nil)
+
+                // The replies race, so try several times.
+                for _ in 1...10 {
+                    let sentinels = Sentinels(endpoints, masterName: "m", server: other, connector: connector)
+                    let master = try await sentinels.master()
+                    #expect(master.host == "10.0.0.1")
+                    await sentinels.close()
+                }
+            }
+        }
+    }
+
     /// The replies to `SENTINEL MASTER` and `SENTINEL GET-MASTER-ADDR-BY-NAME`.
     private func reply(master host: String, epoch: Int) -> String {
         let state = "*2\r\n+config-epoch\r\n+\(epoch)\r\n"
