@@ -249,7 +249,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The node at {{ $labels.instance }} rejected its new configuration'
-          description: It is using the previous one and may fail to restart. Fix the errors in its log, then reload.
+          description: Some or all changes are not in effect, and a restart may fail. Fix the errors in its log, then reload.
           runbook: docs/guides/alarms.md#a-reload-failed
 
       - alert: WxkeeperWebhookFailing

@@ -30,6 +30,11 @@ package enum ReloadPhrase {
         zh: "节点继续使用原配置。"
     )
 
+    package static let appliedTheRest = Localized(
+        en: "The rest of the configuration has been reloaded.",
+        zh: "其余配置已重新加载。"
+    )
+
     package static let noResponse = Localized(
         en: "the node did not respond; check its log to see whether it reloaded",
         zh: "节点没有响应，请查看它的日志，确认是否已重新加载"

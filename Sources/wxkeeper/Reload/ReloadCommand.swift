@@ -85,6 +85,12 @@ struct ReloadCommand: AsyncParsableCommand {
                 Terminal.warn(warning)
             }
             try Terminal.print(summary)
+        case .partlyApplied(let errors, let warnings):
+            for warning in warnings {
+                Terminal.warn(warning)
+            }
+            let lines = errors + [ReloadPhrase.appliedTheRest.translated]
+            throw CommandError(.failed, translated: lines.joined(separator: "\n"))
         case .rejected(let reasons):
             let lines = reasons + [ReloadPhrase.keepsPreviousConfiguration.translated]
             throw CommandError(.configuration, translated: lines.joined(separator: "\n"))

@@ -114,7 +114,7 @@ final class Reloader: Service {
     private func apply(_ loaded: Configuration, in language: Language) async -> ReloadResult {
         logger.logWarnings(of: loaded)
         let next = defaultClients.added(to: loaded)
-        let certificateAlarms = await activeConfiguration.apply(next)
+        let certificateProblems = await activeConfiguration.apply(next)
         _ = try? await BlockingWork.run(within: Self.readTimeout) { [logger] in
             DefaultClients.warnIfKeyIsUnused(in: next, logger: logger)
         }
@@ -126,7 +126,7 @@ final class Reloader: Service {
 
         var warnings = next.warnings.prefix(Self.maxProblems).map { $0.text(in: language) }
         let directoryProblems = DirectoryReview(directory).all.prefix(Self.maxProblems)
-        for message in certificateAlarms.map(\.message) + directoryProblems {
+        for message in certificateProblems.warnings + directoryProblems {
             logger.log(message)
             warnings.append(message.sentence(in: language))
         }
@@ -136,6 +136,14 @@ final class Reloader: Service {
             let needsRestart = Message.needsRestart(sections: unappliedSections.joined(separator: ", "))
             logger.log(needsRestart)
             warnings.append(needsRestart.sentence(in: language))
+        }
+
+        let errors = certificateProblems.errors
+        for error in errors {
+            logger.log(error)
+        }
+        guard errors.isEmpty else {
+            return .partlyApplied(errors: errors.map { $0.sentence(in: language) }, warnings: warnings)
         }
         return .applied(summary: summary.text(in: language), warnings: warnings)
     }

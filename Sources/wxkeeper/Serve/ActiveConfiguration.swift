@@ -7,6 +7,7 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperNode
 import KeeperStore
+import Localization
 import Synchronization
 
 /// Holds the current configuration and serializes changes to it.
@@ -14,6 +15,14 @@ import Synchronization
 /// Reloads and certificate renewals run in different tasks. Each applies its change while holding the lock, so neither
 /// can undo the other's.
 final class ActiveConfiguration: Sendable {
+    /// The certificates that a reload could not install.
+    struct CertificateProblems {
+        /// The paths are unchanged, so `CertificateWatcher` keeps trying.
+        var warnings: [Message] = []
+        /// The paths are new, so only another reload tries them again.
+        var errors: [Message] = []
+    }
+
     private struct State {
         /// The current configuration, except that its certificates are not updated after startup.
         var configuration: Configuration
@@ -40,11 +49,11 @@ final class ActiveConfiguration: Sendable {
 
     // MARK: Reloading
 
-    /// Applies the apps, clients, subscriber networks and certificates from `next`, and clears the failed-reload alarm.
+    /// Applies the apps, clients, subscriber networks and certificates from `next`.
     ///
-    /// - Returns: An alarm for each role whose new certificates could not be installed.
-    func apply(_ next: Configuration) async -> [Alarm] {
-        var alarms: [Alarm] = []
+    /// This clears the failed-reload alarm, or raises it if certificates at new paths are rejected.
+    func apply(_ next: Configuration) async -> CertificateProblems {
+        var problems = CertificateProblems()
         let applied = state.withLock { state in
             state.configuration.apps = next.apps
             state.configuration.clients = next.clients
@@ -54,19 +63,31 @@ final class ActiveConfiguration: Sendable {
                 do throws(CertificateFailure) {
                     try install(certificates, in: &state)
                 } catch {
-                    alarms.append(.certificateUnusable(next.node.id, role, error))
+                    if certificates.identity?.files == state.certificates[role]?.identity?.files {
+                        problems.warnings.append(Alarm.certificateUnusable(next.node.id, role, error).message)
+                    } else {
+                        problems.errors.append(.certificateRejected(next.node.id, role, error))
+                    }
                 }
             }
             return state.configuration
         }
         await node.reload(applied)
-        node.alarmBoard.set([], from: Self.alarmSource)
-        return alarms
+        if let error = problems.errors.first {
+            raiseReloadAlarm(error)
+        } else {
+            node.alarmBoard.set([], from: Self.alarmSource)
+        }
+        return problems
     }
 
     /// Raises an alarm that lasts until the next `apply`.
     func recordFailedReload(_ failure: ReloadFailure) {
-        var alarm = Alarm(.reloadFailed(on: node.state.me.name, cause: failure.message), isUrgent: true)
+        raiseReloadAlarm(.reloadFailed(on: node.state.me.name, cause: failure.message))
+    }
+
+    private func raiseReloadAlarm(_ message: Message) {
+        var alarm = Alarm(message, isUrgent: true)
         alarm.isLogged = false
         node.alarmBoard.set([alarm], from: Self.alarmSource)
     }

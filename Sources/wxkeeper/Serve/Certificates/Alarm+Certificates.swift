@@ -90,6 +90,22 @@ extension Alarm {
     }
 }
 
+extension Message {
+    /// A reload has applied everything but the certificates, whose paths have changed.
+    static func certificateRejected(_ node: NodeName, _ role: CertificateRole, _ cause: CertificateFailure) -> Message {
+        Message(
+            code: "reload-failed",
+            severity: .critical,
+            summary: Alarm.certificateUnusable(node, role, cause).message.summary,
+            advice: cause.advice,
+            consequence: Localized(
+                en: "then reload again, and do not restart the node before that",
+                zh: "改正后请再次重新加载，在此之前不要重启节点"
+            )
+        )
+    }
+}
+
 extension CertificateRole: Localizable {
     package func text(in language: Language) -> String { rawValue }
 }

@@ -129,6 +129,20 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a reload fails and promises no retry if a certificate at a new path is rejected`() async throws {
+        try await TLSNode.with(hasRedis: true) { node in
+            _ = try await Certificate.make(for: "DNS:other.example", in: node.machine.sandbox, as: "other")
+            let otherPaths = "s|tls/tls.crt|other.pem|; s|tls/tls.key|other.pem.key|"
+            let reload = try await node.machine.run("sed -i '\(otherPaths)' a.yaml && wxkeeper reload --config a.yaml")
+
+            try #require(reload.terminationStatus == .exited(1))
+            #expect(reload.errors.contains("still using its previous certificates"))
+            #expect(!reload.errors.contains("retries"))
+            #expect(try await node.isServing("old"))
+            try await node.waitUntil("/status", contains: "reload-failed")
+        }
+    }
+
     // MARK: Expiry
 
     @Test func `an alarm is raised fourteen days before expiry and clears on renewal`() async throws {
