@@ -127,6 +127,11 @@ import Testing
         #expect(try subscriber(after: #"{"id": "a", "token": "another", "types": null}"#) == expected)
     }
 
+    @Test(arguments: ["token", "aes-key"])
+    func `an edit without a destination keeps a redacted secret`(key: String) throws {
+        #expect(try subscriber(after: #"{"id": "a", "\#(key)": "<redacted>"}"#) == subscriber(after: #""a""#))
+    }
+
     @Test func `a redacted secret is kept while another one changes`() throws {
         let edit = #"{"id": "a", "url": "http://10.0.0.1/wx?<redacted>", "token": "new", "aes-key": "<redacted>"}"#
         let subscriber = try subscriber(after: edit)

@@ -22,10 +22,19 @@ extension Subscriber {
             let isBareName = item.string != nil
             if isBareName { return previous }
             let namesDestination = item.members["url"] != nil || item.members["client"] != nil
-            guard namesDestination else { return previous.patched(with: item) }
+            guard namesDestination else { return merging(item, into: previous) }
             return .mapping(restoringSecrets(in: item.members, from: previous.members))
         }
         patch[at: path] = .list(completed)
+    }
+
+    /// Applies an item that has no destination, keeping each stored key that it sends back redacted.
+    private static func merging(_ item: JSONValue, into previous: JSONValue) -> JSONValue {
+        var changes = item.members
+        for key in ["token", "aes-key"] where changes[key] == .text(redacted) && previous.members[key] != nil {
+            changes[key] = nil
+        }
+        return previous.patched(with: .mapping(changes))
     }
 
     /// Restores the stored secrets if the destination is unchanged.
