@@ -15,7 +15,7 @@ const USAGE_DAYS = 30;
 const USAGE_ROWS = 1000;
 export const USAGE_MAX_AGE_MS = 5000;
 
-/** The paths that a node serves from memory. They do not count against WeChat's quotas. */
+/** The paths that a node handles itself, instead of forwarding them to WeChat. */
 const READ_PATHS = new Set([
   "/token", "/token/refresh", "/ticket", "/jssdk/config", "/card/signature",
   "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken",
@@ -111,6 +111,7 @@ function repeatedPathCell(row) {
 function pathBadge(row) {
   const problem = quotaProblem(row);
   if (problem) return badge(problem.level, quotaState(problem));
+  if (row.path === "/token/refresh") return badge("", t("Report", "上报"));
   return isRead(row) && badge("", t("Cached, uses no quota", "读取，不占额度"));
 }
 

@@ -52,6 +52,14 @@ function redisState() {
 /** The responding node's own counts. The history covers the whole cluster, but it omits repeated failures. */
 function fetchCounts() {
   const { counters, leader, node } = status;
+  const isFollower = Boolean(leader) && leader !== node.name;
+  // Zeros would read as if the whole cluster had fetched nothing.
+  if (counters.fetches_succeeded + counters.fetches_failed === 0) {
+    return isFollower
+      ? t(`The leader, ${leader}, does the fetching.`, `由 leader 节点 ${leader} 负责获取。`)
+      : t(`None by node ${node.name} since it started.`, `节点 ${node.name} 本次启动后还没有获取过。`);
+  }
+
   const succeeded = formatNumber(counters.fetches_succeeded);
   const failed = formatNumber(counters.fetches_failed);
   const uptime = formatDuration(node.uptime_seconds);
@@ -59,7 +67,6 @@ function fetchCounts() {
     `Tokens and tickets fetched by node ${node.name} since it started ${uptime} ago.`,
     `仅统计节点 ${node.name} 本次启动以来（${uptime}）获取 token 和 ticket 的次数。`,
   );
-  const isFollower = Boolean(leader) && leader !== node.name;
   return [
     t(`${succeeded} succeeded, `, `成功 ${succeeded} 次，`),
     element(counters.fetches_failed > 0 ? "b.failed" : "span", t(`${failed} failed`, `失败 ${failed} 次`)),

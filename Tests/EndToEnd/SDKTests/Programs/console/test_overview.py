@@ -34,3 +34,6 @@ def test_sees_redis_and_whose_fetches_are_counted(operator, cluster):
     status["counters"].update(fetches_succeeded=1200, fetches_failed=3)
     operator.page.route("**/status?limit=*", lambda route: route.fulfill(json=status))
     operator.expect_text("#cluster dl", re.compile("1,200 succeeded, 3 failed.*by node a.*The leader, b"))
+
+    status["counters"].update(fetches_succeeded=0, fetches_failed=0)
+    expect(operator.page.locator("#cluster dd").last).to_have_text("The leader, b, does the fetching.")
