@@ -1115,6 +1115,7 @@ components:
           type: array
           items: { type: string }
           description: The nodes whose file gives the revoked client another key, which still works there.
+        in_file: { type: boolean, description: The revoked key is still in the node's file. Replace it there too. }
     ClientSettings:
       type: object
       description: >-

@@ -182,7 +182,9 @@ package struct AdminController: Sendable {
         case .putApp(let id, _):
             return try response(withApp: id, in: state, receipt: receipt)
         case .revokeClient(let id):
-            return Response(json: Removal(id: id, pending: receipt.pending, otherKeys: receipt.withOtherKeys))
+            var removal = Removal(id: id, pending: receipt.pending, otherKeys: receipt.withOtherKeys)
+            removal.inFile = state.registry.source(of: .client(id)) == .file
+            return Response(json: removal)
         case .removeApp(let id):
             return Response(json: Removal(appid: id, pending: receipt.pending))
         }
@@ -237,6 +239,8 @@ private struct Removal: Encodable {
     let pending: [NodeName]
     /// See `ChangeReceipt.withOtherKeys`.
     var otherKeys: [NodeName]?
+    /// Whether the revoked key is still in this node's file.
+    var inFile: Bool?
 }
 
 extension Response {

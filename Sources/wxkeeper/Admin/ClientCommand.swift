@@ -129,6 +129,8 @@ struct ClientCommand: ParsableCommand {
         private struct Reply: Decodable {
             let pending: [String]
             let otherKeys: [String]
+            /// Nil if the node runs an older version.
+            let inFile: Bool?
         }
 
         static let configuration = CommandConfiguration(
@@ -149,6 +151,9 @@ struct ClientCommand: ParsableCommand {
 
             try node.printChange(response) { (_: Reply) in
                 AdminPhrase.revokedClient(id, exceptOn: exceptions).translated
+            }
+            if reply.inFile == true {
+                Terminal.warn(AdminPhrase.replaceKeyInFile.translated)
             }
             if !reply.otherKeys.isEmpty {
                 Terminal.warn(AdminPhrase.otherKeys(on: reply.otherKeys).translated)

@@ -95,6 +95,14 @@ package enum AdminPhrase {
         )
     }
 
+    static let replaceKeyInFile = Localized(
+        en: """
+            also replace the key in every node's file that has it. A node that loses its state directory accepts the \
+            key again unless Redis still has the revocation
+            """,
+        zh: "各节点的配置文件里如果还有这个密钥，请一并替换。否则节点丢失数据目录、又无法从 Redis 读到吊销记录时，它会重新生效"
+    )
+
     package static func otherKeys(on nodes: [String]) -> Localized {
         Localized(
             en: "the file on \(list: nodes) gives this client another key; run this command there too",

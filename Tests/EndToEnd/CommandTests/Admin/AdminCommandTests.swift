@@ -76,6 +76,18 @@ import WeChatSimulator
         }
     }
 
+    @Test func `only revoking a client from the file asks to replace its key there`() async throws {
+        try await Machine.with { machine in
+            try machine.configure("clients: [{ id: ops, key: { value: \(clientKey) }, can: [admin] }]")
+            try await machine.serve()
+            let client = "WXKEEPER_KEY=\(clientKey) wxkeeper client"
+            try await machine.run("\(client) add shop --apps all").checked()
+
+            #expect(try await machine.run("\(client) revoke shop").errors.isEmpty)
+            #expect(try await machine.run("\(client) revoke ops --force").errors.contains("replace the key"))
+        }
+    }
+
     @Test func `the AppSecret is read from standard input`() async throws {
         try await Machine.with { machine in
             try machine.configure()

@@ -292,6 +292,10 @@ export function showRevokeClient(client) {
         "All its keys and passes stop working immediately on every node. This cannot be undone.",
         "该客户端的所有密钥和通行证会在全部节点上立即失效，且无法恢复。",
       )),
+      client.source === "file" && element("p", t(
+        "Also replace the key in every node's file that has it, or a node that loses its data may accept it again.",
+        "各节点的配置文件里如果有这个密钥，请一并替换，否则节点丢失数据后，它可能重新生效。",
+      )),
       use && element("p", t("Last seen: ", "最近活跃："), timeAgo(use.at), " · ", code(use.address)),
       client.can.includes("admin") && adminKeyField(),
       ownKeyWarning(client),
