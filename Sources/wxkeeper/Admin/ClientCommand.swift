@@ -1,6 +1,7 @@
 import Admin
 import ArgumentParser
 import Basics
+import CurlClient
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperRegistry
@@ -60,6 +61,10 @@ struct ClientCommand: ParsableCommand {
                 settings["apps"] = .list([])
             }
             let response = try await node.put(path(of: id), settings, onlyIf: .isNew)
+            let alreadyExists = response.status == 412
+            if alreadyExists {
+                throw CommandError(.failed, AdminPhrase.clientExists(id))
+            }
             try node.printChange(response) { (client: ClientReply) in
                 Terminal.error(client.credentialsText)
                 Terminal.error(AdminPhrase.addedClient(id).translated)

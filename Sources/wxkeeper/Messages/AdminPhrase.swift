@@ -45,6 +45,20 @@ package enum AdminPhrase {
         )
     }
 
+    static func clientExists(_ id: String) -> Localized {
+        Localized(
+            en: """
+                client \(id) already exists; change it with `wxkeeper client set`, or choose another name. If you \
+                redirected the output to its key file, that file is now empty: get a new key with \
+                `wxkeeper client rotate \(id)`
+                """,
+            zh: """
+                客户端 \(id) 已存在，请用 `wxkeeper client set` 修改，或换一个名称。\
+                如果刚才把输出重定向到了它的密钥文件，该文件已被清空，请用 `wxkeeper client rotate \(id)` 生成新密钥
+                """
+        )
+    }
+
     package static let roleOrPermissions = Localized(
         en: "--role is a preset for --can: specify only one of them",
         zh: "--role 是 --can 的预设组合，两者只能指定一个"

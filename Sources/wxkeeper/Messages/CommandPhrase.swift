@@ -45,6 +45,15 @@ package enum CommandPhrase {
         Localized(en: "\(source): cannot read the file: \(reason)", zh: "\(source)：无法读取文件：\(reason)")
     }
 
+    package static func emptySecretFile(source: String) -> Localized {
+        Localized(en: "\(source): the file is empty", zh: "\(source)：文件为空")
+    }
+
+    package static let replaceLostKey = Localized(
+        en: "if the key is lost, an admin can issue a new one with `wxkeeper client rotate ID`",
+        zh: "如果密钥已丢失，请让管理员用 `wxkeeper client rotate ID` 重新生成"
+    )
+
     package static func malformedSecret(source: String) -> Localized {
         Localized(
             en: "\(source): expected one line of ASCII without spaces",

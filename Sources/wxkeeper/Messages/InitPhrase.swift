@@ -32,7 +32,10 @@ package enum InitPhrase {
     package static let appNamePrompt = Localized(en: "App name (optional)", zh: "应用名称（可不填）")
     package static let appNameRule = Localized(en: "use up to 64 printable characters", zh: "最多 64 个可见字符")
 
-    package static let redisPrompt = Localized(en: "Redis URL (empty for a single node)", zh: "Redis URL（单节点直接回车）")
+    package static let redisPrompt = Localized(
+        en: "Redis URL (leave empty for a single node without mirrors)",
+        zh: "Redis URL（组建集群或使用 Redis 镜像时必填，否则直接回车）"
+    )
     package static let redisRule = Localized(
         en: """
             use redis://[user:password@]host[:port][/db], redis+sentinel://a,b,c/MASTER or redis+cluster://a,b,c; \
@@ -162,8 +165,10 @@ package enum InitPhrase {
         zh: "app.key 给业务程序用，admin.key 用于运维："
     )
 
-    package static let howToAddNode = Localized(
-        en: "To add a node, copy the directory to its machine as ./first and run:",
-        zh: "添加节点时，把该目录复制到新机器的 ./first，再执行："
-    )
+    package static func howToAddNode(copying directory: String) -> Localized {
+        Localized(
+            en: "To add a node, copy \(verbatim: directory) to its machine as ./first and run:",
+            zh: "添加节点时，把 \(verbatim: directory) 复制到新机器的 ./first，再执行："
+        )
+    }
 }

@@ -177,7 +177,8 @@ struct RemoteOptions: ParsableArguments {
     private func targetWithKeys() async throws -> Target {
         let url = try nodeURL()
         if let keyFile {
-            return Target(url: url, keys: [try Secret(file: keyFile, source: "--key-file")])
+            let key = try Secret(file: keyFile, source: "--key-file", adviceIfEmpty: CommandPhrase.replaceLostKey)
+            return Target(url: url, keys: [key])
         }
         if let key = ProcessEnvironment.value(of: "WXKEEPER_KEY") {
             return Target(url: url, keys: [try Secret(word: key.trimmed, source: "WXKEEPER_KEY")])

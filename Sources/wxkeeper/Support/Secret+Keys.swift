@@ -1,6 +1,7 @@
 import Basics
 import Glibc
 import KeeperConfiguration
+import Localization
 
 extension Secret {
     /// A new client key or cluster secret.
@@ -11,7 +12,7 @@ extension Secret {
     /// Reads a secret from a file, or from standard input if `path` is `-`.
     ///
     /// Errors mention `source` instead of the path, in case the user passed the secret itself by mistake.
-    init(file path: String, source: String) throws(CommandError) {
+    init(file path: String, source: String, adviceIfEmpty: Localized? = nil) throws(CommandError) {
         let text: String
         if path == "-" {
             text = readLine() ?? ""
@@ -20,6 +21,9 @@ extension Secret {
                 text = try SmallFile(path: path).text
             } catch {
                 throw CommandError(.usage, CommandPhrase.cannotReadSecret(source: source, reason: "\(error)"))
+            }
+            guard !text.trimmed.isEmpty else {
+                throw CommandError(.usage, CommandPhrase.emptySecretFile(source: source).followed(by: adviceIfEmpty))
             }
         }
         try self.init(word: text.trimmed, source: source)

@@ -63,6 +63,13 @@ import WeChatAPI
         #expect(!Message.mirrorWriteFailed(cause: rejection).sentence().contains("not renewed"))
     }
 
+    @Test(arguments: [("10.0.0.5:6379", true), ("redis.internal:6379", true), ("127.0.0.1:6379", false)])
+    func `a refused connection names bind only if Redis is on another machine`(address: String, namesBind: Bool) {
+        let error = StoreError.unreachable(.server(address: address, cause: .unreachable(.connectionRefused)))
+
+        #expect(ClusterAlarm.storeUnreachable(cause: error).message.sentence().contains("`bind`") == namesBind)
+    }
+
     @Test func `a state file that cannot be saved is critical, whatever the reason`() {
         #expect(ClusterAlarm.stateFile(.systemError(Excerpt("Input/output error"))).message.severity == .critical)
     }

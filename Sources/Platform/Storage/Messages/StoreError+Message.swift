@@ -1,3 +1,4 @@
+import Basics
 package import KeeperCore
 package import Localization
 
@@ -17,6 +18,16 @@ extension StoreError {
 }
 
 extension ConnectionFailure {
+    /// Redis listens only on loopback by default, so other machines are refused even though it is running.
+    private static func advice(after cause: StoreError, at address: String) -> Localized? {
+        let isRemote = HostPort(address)?.isLoopback == false
+        guard isRemote, cause == .unreachable(.connectionRefused) else { return nil }
+        return Localized(
+            en: "check that Redis is running on that port, and that `bind` in its configuration includes that address",
+            zh: "请确认 Redis 已在该端口启动，且它配置里的 `bind` 包含这个地址"
+        )
+    }
+
     fileprivate var message: Message {
         switch self {
         case .server(let address, let cause):
@@ -24,6 +35,7 @@ extension ConnectionFailure {
                 code: "at-address",
                 severity: .info,
                 summary: Localized(en: "\(address): \(cause.message)", zh: "\(address) \(cause.message)"),
+                advice: Self.advice(after: cause, at: address),
                 cause: cause.message
             )
         case .hostUnknown:

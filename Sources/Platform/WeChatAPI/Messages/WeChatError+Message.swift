@@ -176,12 +176,14 @@ extension WeChatError {
                 summary: Localized(en: "WeChat does not recognize this appid or corpid", zh: "appid 或 corpid 不存在"),
                 advice: Localized(
                     en: """
-                        copy it again from WeChat's console, add the app with `wxkeeper app add`, and run `wxkeeper \
-                        app remove \(appid)`. If the app is defined in the file, correct it there and reload \
-                        (`systemctl reload wxkeeper`); if it comes from the environment, restart instead
+                        copy it again from WeChat's console. Start the node if it is not running, add the app with \
+                        `wxkeeper app add`, and run `wxkeeper app remove \(appid)`. If the app is defined in the file, \
+                        correct it there and reload (`systemctl reload wxkeeper`); if it comes from the environment, \
+                        restart instead
                         """,
                     zh: """
-                        请从微信后台重新复制，用 `wxkeeper app add` 重新添加，再执行 `wxkeeper app remove \(appid)`。\
+                        请从微信后台重新复制，用 `wxkeeper app add` 重新添加（节点未启动的要先启动），\
+                        再执行 `wxkeeper app remove \(appid)`。\
                         来自配置文件的应用，请修改文件后执行 `systemctl reload wxkeeper`；来自环境变量的，修改后需重启
                         """
                 )

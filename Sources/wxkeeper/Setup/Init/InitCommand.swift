@@ -133,7 +133,7 @@ struct InitCommand: AsyncParsableCommand {
             paragraphs.append(InitPhrase.appStored(in: configuration.node.state).translated)
 
             if configuration.cluster != nil {
-                paragraphs.append(InitPhrase.howToAddNode.translated)
+                paragraphs.append(InitPhrase.howToAddNode(copying: directory).translated)
                 paragraphs.append(indented("\(program) init \(quotedDirectory) --join first"))
             }
         }

@@ -35,7 +35,7 @@ struct InitOptions: ParsableArguments {
     )
     var secretFile: String?
 
-    @Option(help: ArgumentHelp(en: "The Redis URL. Omit it for a single node.", zh: "Redis 的 URL，单节点不用填。"))
+    @Option(help: ArgumentHelp(en: "The Redis URL, for a cluster or a mirror.", zh: "Redis 的 URL，组建集群或使用镜像时必填。"))
     var redis: String?
 
     @Option(

@@ -12,7 +12,8 @@ import WeChatSimulator
             let asProgram = try await machine.run("\(add) --key-file .local/state/wxkeeper/client.key")
             #expect(asProgram.errors.contains("lacks the admin permission"))
             try await machine.run("\(add) >shop.key").checked()
-            #expect(try await machine.run(add).errors.contains("client shop already exists"))
+            #expect(try await machine.run("\(add) >empty.key").errors.contains(/already exists.*client rotate shop/))
+            #expect(try await machine.run("wxkeeper token --key-file empty.key").errors.contains("the file is empty"))
 
             await node.kill()
             try await machine.serve("\(start) wxkeeper serve")
