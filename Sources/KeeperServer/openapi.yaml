@@ -931,7 +931,7 @@ components:
       content:
         "*/*": { schema: {} }
     WeChat:
-      description: A token, a ticket, or an errcode other than 0. A ticket's `expires_in` is at least 1800.
+      description: A token, a ticket, or an errcode other than 0. A ticket's `expires_in` is an estimate, at least 600.
       content:
         application/json:
           schema:
