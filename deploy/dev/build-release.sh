@@ -12,6 +12,8 @@ for archive in libhiredis.a libyaml.a; do
 done
 
 flags=(
+    # Swift 6.4.0 defaults to swiftbuild, which cannot link the runtime statically (swiftlang/swift-build#1764).
+    --build-system native
     --static-swift-stdlib
     --disable-local-rpath
     -debug-info-format none

@@ -5,6 +5,8 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 flags=(
+    # Swift 6.4 defaults to swiftbuild, which makes one test program per target. run-tests.sh needs a single one.
+    --build-system native
     -debug-info-format none
     # One compiler run per module does less work in total than one per batch of files.
     -Xswiftc -wmo

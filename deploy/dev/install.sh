@@ -52,7 +52,7 @@ fi
 
 # Swift 6.2 crashes on our sources, but only minutes into the build.
 min_swift=6.3
-swift_advice="install Swift $min_swift or later from https://www.swift.org/install/linux/"
+swift_advice="install Swift $min_swift (which we test) or later from https://www.swift.org/install/linux/"
 if ! has_program swift; then
     fail "swift not found: $swift_advice"
 fi

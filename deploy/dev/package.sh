@@ -102,7 +102,7 @@ CONTROL
 
 deploy/dev/install.sh dpkg-dev binutils jq libicu-dev
 if [[ -z $given_program ]]; then
-    deploy/dev/build-release.sh
+    deploy/dev/quietly.sh deploy/dev/build-release.sh
 fi
 
 rm -rf "$packages"

@@ -18,7 +18,8 @@ run_tests() {
 
     deploy/dev/build.sh --build-tests -Xswiftc -gline-tables-only "${options[@]}"
     LD_PRELOAD=$preloaded_library timeout --signal=KILL 60m \
-        swift test --skip-build --disable-xctest "${options[@]}" --filter "^($modules)Tests[./]"
+        swift test --build-system native --skip-build --disable-xctest "${options[@]}" \
+        --filter "^($modules)Tests[./]"
 }
 
 find_races() {
