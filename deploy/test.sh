@@ -5,7 +5,7 @@
 #   deploy/test.sh [--all] [--long] [--release] [GROUP...]
 #
 #   --all       Also test nginx, the SDKs and the console, run the linters, and treat warnings as errors. This installs
-#               nginx, Java, Go, Node, PHP, Prometheus and a browser, and needs Debian or Ubuntu.
+#               nginx, Java, Go, Node, PHP, Prometheus and Chromium. It needs Debian, as Ubuntu's Chromium is a snap.
 #   --long      Also run the slow tests, which take about an hour.
 #   --release   Run the clusters with an optimized wxkeeper, which takes another build.
 #   GROUP       Run only these groups; see deploy/dev/run-tests.sh.

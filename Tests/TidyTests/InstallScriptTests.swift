@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Runs the script with which the README's commands begin, with stand-ins for Swift and apt.
+/// Runs the script with which the README's commands begin, with stand-ins for the compilers and apt.
 @Suite(.throttled) struct InstallScriptTests {
     @Test func `an old Swift is rejected before anything is installed`() async throws {
         let result = try await install(swiftVersion: "6.2.3")
@@ -12,14 +12,23 @@ import Testing
 
     @Test(arguments: ["6.3", "6.10.1"])
     func `packages are installed even if the update fails`(swiftVersion: String) async throws {
-        #expect(try await install(swiftVersion: swiftVersion).errors.contains("apt-get ran install"))
+        #expect(try await install(swiftVersion: swiftVersion).errors.contains("apt-get got redis-server"))
     }
 
-    private func install(swiftVersion: String) async throws -> ProcessResult {
+    @Test func `an old libcurl is rejected before the servers are installed`() async throws {
+        let result = try await install(swiftVersion: "6.3", libcurlVersion: "7.81.0")
+
+        #expect(result.errors.contains("libcurl 7.81.0 is too old"))
+        #expect(!result.errors.contains("apt-get got redis-server"))
+        #expect(result.terminationStatus == .exited(69))
+    }
+
+    private func install(swiftVersion: String, libcurlVersion: String = "7.87.0") async throws -> ProcessResult {
         let programs = [
             "swift": "echo 'Swift version \(swiftVersion)'",
             "dpkg-query": "exit 1",
-            "apt-get": #"echo "apt-get ran $1" >&2; test "$1" != update"#,
+            "apt-get": #"printf 'apt-get got %s\n' "$@" >&2; test "$1" != update && touch "${0%/*}/headers""#,
+            "clang": #"test -e "${0%/*}/headers" && echo '#define LIBCURL_VERSION "\#(libcurlVersion)"'"#,
             "sudo": #"exec "$@""#,
         ]
         return try await Sandbox.with { sandbox in
