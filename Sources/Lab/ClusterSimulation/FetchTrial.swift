@@ -127,10 +127,9 @@ extension CallOutcome {
     ]
 
     /// A 45009 from WeCom's `gettoken`.
-    static let weComRateLimit = CallOutcome.rejected(
-        Rejection(
-            failure: FetchFailure(rejectedWith: WeChatError(.addressRateLimited, errcode: 45009)),
-            reaction: .nextMinute
-        )
-    )
+    static var weComRateLimit: CallOutcome {
+        var error = WeChatError(.rateLimited, errcode: 45009)
+        error.mayBePerAddress = true
+        return .rejected(Rejection(failure: FetchFailure(rejectedWith: error), reaction: .nextMinute))
+    }
 }

@@ -24,7 +24,6 @@ enum ErrorTable {
         case -1: Entry(.busy, .backOff)
         case 45011, 45033: Entry(.rateLimited, .nextMinute)
         // WeCom counts per minute and hour: https://developer.work.weixin.qq.com/document/path/90454
-        // `WeChatReply` makes an exception for token fetches.
         case 45009 where isWeCom: Entry(.rateLimited, .nextMinute)
 
         // These persist until an operator fixes them, which can happen at any time.

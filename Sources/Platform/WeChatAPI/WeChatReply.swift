@@ -52,7 +52,6 @@ package struct WeChatReply {
     /// The result contains neither the token nor the secret, so it is safe to log and to send in an alarm.
     package func rejection(for app: App, token: Token?) -> Rejection {
         let isWeChatTokenFetch = token == nil && app.hasToken && app.tokenType != .wecom
-        let isWeComTokenFetch = token == nil && app.tokenType == .wecom
         let entry: ErrorTable.Entry
         if token != nil, rejectsToken {
             // The table would treat 40001 as a wrong secret, but this call did not send one.
@@ -60,9 +59,6 @@ package struct WeChatReply {
         } else if isWeChatTokenFetch, errcode == 48001 {
             // The table would blame a ticket, but this call asked for the token.
             entry = ErrorTable.Entry(.tokenAPIForbidden, .stop)
-        } else if isWeComTokenFetch, errcode == 45009 {
-            // WeCom also limits each IP address: https://developer.work.weixin.qq.com/document/path/90454
-            entry = ErrorTable.Entry(.addressRateLimited, .nextMinute)
         } else {
             entry = ErrorTable.entry(for: errcode, isWeCom: app.tokenType == .wecom)
         }
@@ -77,6 +73,12 @@ package struct WeChatReply {
         } else if entry.kind == .other {
             // We have no message of our own for this errcode.
             error.detail = text.plainWords
+        }
+
+        let isWeComTokenFetch = token == nil && app.tokenType == .wecom
+        if isWeComTokenFetch, errcode == 45009 {
+            // WeCom also limits each IP address: https://developer.work.weixin.qq.com/document/path/90454
+            error.mayBePerAddress = true
         }
         return Rejection(failure: FetchFailure(rejectedWith: error), reaction: entry.reaction)
     }

@@ -85,6 +85,11 @@ import Testing
         try expectRoundTrip(of: PeerRequest.self, request)
     }
 
+    @Test func `the format of a limit per address is stable`() throws {
+        let error = #"{"errcode": 45009, "kind": "rateLimited", "mayBePerAddress": true}"#
+        try expectRoundTrip(of: WeChatError.self, error)
+    }
+
     @Test func `the format of the recipient's name is stable`() throws {
         let request = """
             {"nonce": 1, "operation": {"status": {}}, "recipient": 2, "recipientName": "b",

@@ -190,17 +190,19 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         #expect(text.contains("bad <redacted>"))
     }
 
-    @Test(arguments: [
-        (CallKind.wecom, 45009, WeChatError.Kind.addressRateLimited),
-        (.wecom, 45011, .rateLimited),
-        (.wecom, 45033, .rateLimited),
-        (.ticket(.jsapi, with: Token("token")), 45009, .rateLimited),
-        (.ticket(.jsapi, with: Token("token")), 48002, .apiForbidden),
-    ])
-    func `WeCom's errcodes have their own meanings`(call: CallKind, errcode: Int, kind: WeChatError.Kind) async throws {
+    @Test(arguments: [CallKind.wecom, .ticket(.jsapi, with: Token("token"))], [45009, 45011, 45033])
+    func `of WeCom's limits, only 45009 for a token may be per address`(call: CallKind, errcode: Int) async throws {
         let failure = try await rejection(of: call, for: weComApp, errcode: errcode, errmsg: "").failure
+        let mayBePerAddress = failure.weChatError?.mayBePerAddress == true
 
-        #expect(failure.weChatError?.kind == kind)
+        #expect(mayBePerAddress == (call == .wecom && errcode == 45009))
+    }
+
+    @Test func `WeCom's 48002 is a missing permission`() async throws {
+        let ticket = CallKind.ticket(.jsapi, with: Token("token"))
+        let failure = try await rejection(of: ticket, for: weComApp, errcode: 48002, errmsg: "").failure
+
+        #expect(failure.weChatError?.kind == .apiForbidden)
     }
 
     // MARK: Probes

@@ -81,6 +81,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
     /// Whether another node might succeed, which is so unless the cause is the store or a limit on the whole account.
     var mayBeLocal: Bool {
         switch reason {
+        case .rejected(let error) where error.mayBePerAddress == true: true
         case .rejected(let error): error.kind != .quotaExhausted && error.kind != .rateLimited
         case .unexpectedResponse, .proxyRejected, .unreachable, .tlsFailed, .noResponse: true
         case .lateAnnouncement, .notReplicated, .waitDenied, .needsStore, .otherAccount, .appRemoved: false

@@ -6,8 +6,6 @@ package struct WeChatError: Hashable, Codable, Sendable {
     package enum Kind: String, Codable, Sendable {
         case busy
         case rateLimited
-        /// WeCom throttles token fetches, perhaps only from this node's IP address, so the nodes take turns.
-        case addressRateLimited
         case quotaExhausted
 
         /// The node's IP address is not on WeChat's allow-list.
@@ -53,6 +51,8 @@ package struct WeChatError: Hashable, Codable, Sendable {
     package var node: NodeName?
     /// WeChat's own message, if the kind is `other`.
     package var detail: Excerpt?
+    /// True if a rate limit may apply only to this node's IP address, so that another node should try.
+    package var mayBePerAddress: Bool?
 
     package init(_ kind: Kind, errcode: Int, app: AppID? = nil) {
         self.kind = kind

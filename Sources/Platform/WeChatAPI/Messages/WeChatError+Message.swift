@@ -27,7 +27,7 @@ extension WeChatError {
                 summary: Localized(en: "WeChat is busy", zh: "微信系统繁忙"),
                 advice: Localized(en: "no action needed: wxkeeper will retry", zh: "无需处理，会自动重试")
             )
-        case .rateLimited, .addressRateLimited:
+        case .rateLimited:
             Message(
                 code: "wechat-rate",
                 severity: .warning,
