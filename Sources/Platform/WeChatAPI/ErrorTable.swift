@@ -30,6 +30,7 @@ enum ErrorTable {
         case 40164, 45035, 61004: Entry(.addressRejected, .slowly)
         case 60020: Entry(.addressUntrusted, .slowly)
         case 89501...89505: Entry(.approvalPending, .slowly)
+        case 48002 where isWeCom: Entry(.apiForbidden, .slowly)
 
         // These last for a known time, or frequent retries would make them worse.
         case 40243: Entry(.secretFrozen, .pause(for: .seconds(600)))
@@ -42,7 +43,6 @@ enum ErrorTable {
         case 40001, 40091, 40125: Entry(.wrongSecret, .stop)
         case 40013, 2_000_002: Entry(.wrongAppID, .stop)
         case 48001, 48004: Entry(.apiForbidden, .stop)
-        case 48002 where isWeCom: Entry(.apiForbidden, .stop)
         case 50003, 301_007: Entry(.accountRestricted, .stop)
         case 61003, 61009...61011, 61023, 61024: Entry(.thirdPartyPlatform, .stop)
         case 40002, 41002, 41004, 43002, 43003, 44002, 47001: Entry(.malformedRequest, .stop)

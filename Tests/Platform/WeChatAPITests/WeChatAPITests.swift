@@ -198,11 +198,12 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
         #expect(mayBePerAddress == (call == .wecom && errcode == 45009))
     }
 
-    @Test func `WeCom's 48002 is a missing permission`() async throws {
+    @Test func `WeCom's 48002 is a missing permission that may soon be granted`() async throws {
         let ticket = CallKind.ticket(.jsapi, with: Token("token"))
-        let failure = try await rejection(of: ticket, for: weComApp, errcode: 48002, errmsg: "").failure
+        let rejection = try await rejection(of: ticket, for: weComApp, errcode: 48002, errmsg: "")
 
-        #expect(failure.weChatError?.kind == .apiForbidden)
+        #expect(rejection.failure.weChatError?.kind == .apiForbidden)
+        #expect(rejection.reaction == .slowly)
     }
 
     // MARK: Probes
