@@ -51,6 +51,24 @@ import Testing
         #expect(cluster.probes == 1)
     }
 
+    @Test(arguments: [true, false])
+    func `slow checks after many nudges do not delay another token's repair`(isAtLeader: Bool) {
+        let others = (0..<Schedule.maxConcurrentSteps).map { number in
+            CredentialSpec(id: CredentialID(AppID("other\(number)")), tokenType: .wecom)
+        }
+        let cluster = SimulatedCluster(others + [.wecom])
+        let node = isAtLeader ? cluster.leader : cluster.follower
+        for other in others {
+            cluster.leader.failingChecks[other.id] = .timeout
+            node.nudge(other.id.app)
+        }
+        cluster.run(for: 0.1)
+        cluster.world.weChat.revoke(.wecom)
+
+        node.requestRefresh(RefreshRequest(credentialID: .wecom, reason: .report(cluster.token(.wecom))))
+        #expect(cluster.time { cluster.serves(.wecom) } < 1)
+    }
+
     @Test func `a nudge does nothing if the routine check is turned off`() {
         let cluster = SimulatedCluster(schedules: [Schedule(watch: .zero)])
 

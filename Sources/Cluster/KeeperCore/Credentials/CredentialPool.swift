@@ -48,6 +48,9 @@ struct CredentialPool {
 
     private var canStartStep: Bool { busyCount < Schedule.maxConcurrentSteps }
 
+    /// Nudges get only half of the slots, so that their checks cannot hold up renewals and repairs.
+    private var hasRoomForNudge: Bool { busyCount < Schedule.maxConcurrentSteps / 2 }
+
     private func isConfigured(_ id: CredentialID) -> Bool { entries[id]?.isConfigured == true }
 
     // MARK: Adding and removing
@@ -165,7 +168,9 @@ struct CredentialPool {
         }
 
         if request.reason == .nudge {
-            update(id, &context) { keeper, context in keeper.nudge(isForwarded: isForwarded, &context) }
+            if hasRoomForNudge {
+                update(id, &context) { keeper, context in keeper.nudge(isForwarded: isForwarded, &context) }
+            }
             context.respond(to: waiter, with: .nothingToOffer)
             return
         }
