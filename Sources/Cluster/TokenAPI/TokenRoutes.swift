@@ -17,7 +17,7 @@ package enum TokenRoutes {
         let limiter = resources.limiter
         let reads = TokenController(tokens: tokens, limiter: limiter)
         let signatures = SignatureController(tokens: tokens)
-        let dropIn = DropInController(tokens: tokens, passes: passes, limiter: limiter)
+        let dropIn = DropInController(tokens: tokens, passes: passes, limiter: limiter, log: resources.log)
         let health = HealthController(node: node)
         let status = StatusController(node: node, recorder: resources.recorder, renderQueue: resources.renderQueue)
         let operate = OperateController(

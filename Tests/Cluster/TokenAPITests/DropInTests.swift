@@ -189,6 +189,21 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        (["jsapi", "wx_card"], "warning the jsapi ticket is not enabled for wxK"),
+        (["made-up", "another"], "warning type must be one of"),
+    ])
+    func `requests for tickets that an app does not list log one warning`(types: [String], line: String) async throws {
+        try await TestServer.with { node throws in
+            for type in types {
+                let reply = try await node.get("/cgi-bin/ticket/getticket?type=\(type)&access_token=token-wxK")
+                #expect(reply.errcode == 40_097)
+            }
+            #expect(node.logLineCount(containing: line) == 1)
+            #expect(node.logLineCount(containing: "app.id=wxK") == 1)
+        }
+    }
+
     @Test func `force_refresh is treated as a report and requires the refresh permission`() async throws {
         let reader = TestConfiguration.client("reader", "apps: all, can: [read]")
         try await TestServer.with(TestConfiguration.standard + reader) { node throws in

@@ -35,7 +35,7 @@ extension Message {
         let list = known.map(\.rawValue).joined(separator: ", ")
         return Message(
             code: "ticket-type",
-            severity: .info,
+            severity: .warning,
             summary: Localized(en: "type must be one of \(list)", zh: "type 必须是以下之一：\(list)")
         )
     }
@@ -44,7 +44,7 @@ extension Message {
         let name = type.rawValue
         return Message(
             code: "ticket-not-configured",
-            severity: .info,
+            severity: .warning,
             summary: Localized(en: "the \(name) ticket is not enabled for \(app)", zh: "\(app) 未启用 \(name) ticket"),
             advice: Localized(
                 en: "add \(name) to the app's \"tickets\" list",

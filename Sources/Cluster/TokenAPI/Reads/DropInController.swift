@@ -6,6 +6,7 @@ package import KeeperConfiguration
 import KeeperCore
 import KeeperNode
 import Localization
+import Logging
 
 /// Issues the passes that clients with the `call` permission get instead of tokens.
 ///
@@ -43,6 +44,7 @@ struct DropInController: Sendable {
     let tokens: Tokens
     let passes: any PassProvider
     let limiter: RateLimiter
+    let log: RequestLog
     private let nudgeBudget = NudgeBudget()
 
     // MARK: Tokens
@@ -207,7 +209,10 @@ struct DropInController: Sendable {
             reading = try tokens.reading(of: app, ticket: app.ticketType(named: name))
         } catch {
             let isCallerError = error.status != .serviceUnavailable
-            throw isCallerError ? .weChat(40_097, error.message) : error
+            guard isCallerError else { throw error }
+            // Some SDKs hide our message, so log it too, throttled per app.
+            log.warn(error.message, client: app.id.rawValue, metadata: ["app.id": "\(app.id)"])
+            throw .weChat(40_097, error.message)
         }
         var json = FlatJSON.success
         json.add("ticket", reading.credential.token.secret)
