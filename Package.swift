@@ -100,7 +100,9 @@ let folders: KeyValuePairs<String, [Target]> = [
         .target(name: "Threads", dependencies: ["CLinux", .nioCore, .nioPosix]),
         .target(
             name: "RedisClient",
-            dependencies: ["Basics", "Certificates", "CHiredis", "Threads", .nioCore, .nioPosix, .nioSSL]
+            dependencies: [
+                "Basics", "Certificates", "CHiredis", "Threads", .nioCore, .nioPosix, .nioSSL, .systemPackage,
+            ]
         ),
     ],
 

@@ -1,5 +1,7 @@
 package import Basics
 package import Certificates
+import NIOCore
+import SystemPackage
 
 /// Why a command failed.
 package indirect enum RedisError: Error, Equatable, Sendable {
@@ -56,4 +58,20 @@ package indirect enum RedisError: Error, Equatable, Sendable {
     case slotMigrating
     /// `CLUSTERDOWN`, or the slot has no master.
     case clusterDown
+}
+
+extension RedisError {
+    /// Classifies a socket's error, leaving out the function name and the errno that NIO puts in its description.
+    init(socketError error: any Error) {
+        guard let error = error as? IOError else {
+            self = .system("\(error)")
+            return
+        }
+        self =
+            switch Errno(rawValue: error.errnoCode) {
+            case .connectionRefused: .connectionRefused
+            case .connectionReset, .brokenPipe: .closed
+            case let other: .system(other.description)
+            }
+    }
 }

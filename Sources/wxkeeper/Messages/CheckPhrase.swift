@@ -60,6 +60,11 @@ package enum CheckPhrase {
         )
     }
 
+    static let checkFirewallAndScheme = Localized(
+        en: "check the firewall, and whether the port expects rediss:// (TLS) or redis://",
+        zh: "请检查防火墙，并确认该端口应该用 rediss://（TLS）还是 redis://"
+    )
+
     package static func redisWorks(address: String, version: String?) -> Localized {
         Localized(
             en: "\(address)\(optional: version, prefix: " (", suffix: ")") accepts writes and runs the scripts",

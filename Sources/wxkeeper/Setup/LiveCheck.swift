@@ -57,8 +57,7 @@ struct LiveCheck {
     // MARK: Redis
 
     private func checkRedis(_ cluster: ClusterSettings) async throws -> Localized {
-        let hasMirrors = configuration.apps.contains { !$0.mirrors.isEmpty }
-        let redis = try await RedisInspection(cluster, hasMirrors: hasMirrors)
+        let redis = try await inspectRedis(cluster)
         for warning in redis.warnings {
             Terminal.warn(warning.sentence(in: .user))
         }
@@ -79,6 +78,18 @@ struct LiveCheck {
             break
         }
         return CheckPhrase.redisWorks(address: redis.address, version: redis.version)
+    }
+
+    private func inspectRedis(_ cluster: ClusterSettings) async throws -> RedisInspection {
+        let hasMirrors = configuration.apps.contains { !$0.mirrors.isEmpty }
+        do {
+            return try await RedisInspection(cluster, hasMirrors: hasMirrors)
+        } catch let failure {
+            guard failure.error.isClosedOrTimedOut else { throw failure }
+            // This advice is for a new setup. It would mislead in a running node's alarm about an outage.
+            let text = failure.error.message.fullText.followed(by: CheckPhrase.checkFirewallAndScheme)
+            throw CommandError(.unreachable, text)
+        }
     }
 
     /// Checks the call log and event queue.
@@ -150,6 +161,21 @@ struct LiveCheck {
                 if case .inconclusive(let failure) = probe { throw failure }
             }
             return CheckPhrase.secretAccepted
+        }
+    }
+}
+
+extension StoreError {
+    /// Whether a server, sentinel or proxy closed the connection or did not respond.
+    fileprivate var isClosedOrTimedOut: Bool {
+        switch self {
+        case .timedOut, .unreachable(.noResponse), .unreachable(.closed):
+            true
+        case .unreachable(.server(_, let cause)), .unreachable(.noSentinel(let cause)),
+            .unreachable(.noClusterServer(let cause)):
+            cause.isClosedOrTimedOut
+        default:
+            false
         }
     }
 }

@@ -31,6 +31,14 @@ import Testing
         }
     }
 
+    @Test func `a socket error is described in plain words`() async {
+        // Linux rejects a TCP connection to a multicast address without sending anything.
+        let endpoint = RedisEndpoint(host: "224.0.0.1", port: 6379)
+        let expected = RedisError.cannotConnect(address: endpoint.address, cause: .system("Network is unreachable"))
+
+        await #expect(throws: expected) { try await connector.connect(to: endpoint) }
+    }
+
     @Test func `an error's description omits the arguments that Redis echoes`() async throws {
         try await withFakeServer(["-ERR unknown command, with args beginning with: 'hunter2'\r\n"]) { endpoint in
             let connection = try await connector.connect(to: endpoint)

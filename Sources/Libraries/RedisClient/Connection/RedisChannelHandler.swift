@@ -105,7 +105,7 @@ final class RedisChannelHandler: ChannelInboundHandler {
         if let failure = TLSFailure(error, in: context.pipeline) {
             close(because: .tls(failure))
         } else {
-            close(because: .system("\(error)"))
+            close(because: RedisError(socketError: error))
         }
     }
 

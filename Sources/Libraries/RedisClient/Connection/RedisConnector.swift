@@ -166,12 +166,10 @@ extension RedisError {
         case let attempts as NIOConnectionError:
             // NIO lists an error for each address that it has tried.
             self = attempts.connectionErrors.last.map { RedisError(connecting: $0.error) } ?? .hostUnknown
-        case let error as IOError where error.errnoCode == ECONNREFUSED:
-            self = .connectionRefused
         case ChannelError.connectTimeout:
             self = .noResponse
         default:
-            self = .system("\(error)")
+            self = RedisError(socketError: error)
         }
     }
 }

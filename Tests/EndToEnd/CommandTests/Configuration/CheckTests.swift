@@ -199,6 +199,31 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: ["redis", "rediss"])
+    func `a live check suggests that the Redis port expects the other scheme`(scheme: String) async throws {
+        try await Machine.with { machine in
+            let certificate = try await Certificate.make(in: machine.sandbox)
+            let tlsPort = try machine.sandbox.port()
+            let redis = try await RedisServer(
+                settings: [
+                    "tls-port \(tlsPort)",
+                    "tls-cert-file \(certificate.path)",
+                    "tls-key-file \(certificate.keyPath)",
+                    "tls-auth-clients no",
+                ],
+                in: machine.sandbox
+            )
+            let wrongPort = scheme == "redis" ? tlsPort : redis.port
+            let url = "\(scheme)://127.0.0.1:\(wrongPort)"
+            try machine.configure("cluster: { redis: '\(url)', secret: { value: \(clientKey) } }")
+
+            let errors = try await machine.run(liveCheck).errors
+
+            #expect(errors.contains("check the firewall, and whether the port expects rediss://"))
+            #expect(!errors.contains("errno"))
+        }
+    }
+
     @Test func `a live check redacts a password that Redis echoes`() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(["--rename-command", "AUTH", "HIDDEN"], in: machine.sandbox)
