@@ -112,7 +112,7 @@ function pathBadge(row) {
   const problem = quotaProblem(row);
   if (problem) return badge(problem.level, quotaState(problem));
   if (row.path === "/token/refresh") return badge("", t("Report", "上报"));
-  return isRead(row) && badge("", t("Cached, uses no quota", "读取，不占额度"));
+  return isRead(row) && badge("", t("Cached", "读缓存"));
 }
 
 export function usageClientCell(row) {
