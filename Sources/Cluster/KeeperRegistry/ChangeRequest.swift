@@ -96,6 +96,8 @@ package enum ChangeRejection: Error, Sendable {
     case secretRejected(FetchFailure)
     /// WeChat did not confirm whether the secret is correct.
     case secretUnchecked(FetchFailure)
+    /// A classic app may not use `stable_token`, which is the only safe way to test its secret.
+    case secretUnverifiable(FetchFailure)
 
     case storeUnavailable(StoreError)
     case diskUnavailable(StoreError)

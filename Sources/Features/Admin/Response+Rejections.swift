@@ -51,6 +51,8 @@ extension Response {
             self.init(fieldErrors: [fieldError], errcode: failure.errcode, in: language)
         case .secretUnchecked(let failure):
             self = error(.badGateway, .secretUnchecked(cause: failure.message), canForce: true)
+        case .secretUnverifiable(let failure):
+            self = error(.badGateway, .secretUnverifiable(cause: failure.message), canForce: true)
         case .notFound:
             self = error(.notFound, .noSuchItem(like: item))
         case .definedInFile:

@@ -75,7 +75,9 @@ struct ChangeCoordinator: Sendable {
             return
         case .rejected(let failure):
             throw .secretRejected(failure)
-        case .unverifiable(let failure), .inconclusive(let failure):
+        case .unverifiable(let failure):
+            guard request.isForced else { throw .secretUnverifiable(failure) }
+        case .inconclusive(let failure):
             guard request.isForced else { throw .secretUnchecked(failure) }
         }
     }

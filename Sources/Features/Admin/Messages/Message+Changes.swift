@@ -180,6 +180,24 @@ extension Message {
         )
     }
 
+    /// Omits the cause's advice to set `api: classic`, because the app would already have that setting.
+    package static func secretUnverifiable(cause: Message) -> Message {
+        var message = Message(
+            code: "secret-unverifiable",
+            severity: .info,
+            summary: Localized(
+                en: "nothing was changed, because the secret could not be verified with stable_token: \(cause)",
+                zh: "无法通过 stable_token 验证 AppSecret，未做任何修改：\(cause)"
+            ),
+            advice: Localized(
+                en: "use --force (?force=true) to save it anyway. The AppSecret then stays unchecked",
+                zh: "请加 --force（?force=true）直接保存。这样不会验证 AppSecret，请自行核对"
+            )
+        )
+        message.errcode = cause.errcode
+        return message
+    }
+
     package static func changeFailed(cause: Message) -> Message {
         Message(
             code: "change-failed",

@@ -47,7 +47,7 @@ extension Client {
 
     /// Throws 403 unless the client has the permission.
     package func require(_ permission: Permission) throws(APIError) {
-        guard can(permission) else { throw rejection(.permissionMissing(client: id, permission: permission.rawValue)) }
+        guard can(permission) else { throw rejection(.permissionMissing(client: id, permission: permission)) }
     }
 
     /// Returns a 403 error that is attributed to this client.

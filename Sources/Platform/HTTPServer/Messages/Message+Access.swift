@@ -1,4 +1,5 @@
 package import Basics
+package import KeeperConfiguration
 package import Localization
 
 /// Authentication and authorization errors.
@@ -73,16 +74,22 @@ extension Message {
 
     // MARK: Permissions and limits
 
-    package static func permissionMissing(client: String, permission: String) -> Message {
-        Message(
+    package static func permissionMissing(client: String, permission: Client.Permission) -> Message {
+        let advice =
+            if permission == .admin {
+                Localized(en: "use an admin's key, such as admin.key", zh: "请改用管理员密钥，如 admin.key")
+            } else {
+                Localized(en: "add it to the client's \"can\" list", zh: "请把它加入该客户端的 can")
+                    + .howToChange(client: client, option: "--can")
+            }
+        return Message(
             code: "permission-missing",
             severity: .warning,
             summary: Localized(
-                en: "client \(client) lacks the \(permission) permission",
-                zh: "客户端 \(client) 没有 \(permission) 权限"
+                en: "client \(client) lacks the \(permission.rawValue) permission",
+                zh: "客户端 \(client) 没有 \(permission.rawValue) 权限"
             ),
-            advice: Localized(en: "add it to the client's \"can\" list", zh: "请把它加入该客户端的 can")
-                + .howToChange(client: client, option: "--can")
+            advice: advice
         )
     }
 

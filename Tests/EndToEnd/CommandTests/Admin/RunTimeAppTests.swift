@@ -103,7 +103,9 @@ import WeChatSimulator
             let add = "echo \(appSecret) | \(asAdmin) app add \(appid)"
 
             #expect(try await machine.run("\(add) --force").errors.contains("48001"))
-            #expect(try await machine.run("\(add) --api classic").errors.contains("--force"))
+            let advice = try await machine.run("\(add) --api classic").errors
+            #expect(advice.contains(/48001.*; use --force.*unchecked/))
+            #expect(!advice.contains("api: classic"))
             try await machine.run("\(add) --api classic --force").checked()
 
             let report = try await machine.run("wxkeeper check --live --config wxkeeper.yaml").checked()
