@@ -205,12 +205,7 @@ import WeChatSimulator
             let certificate = try await Certificate.make(in: machine.sandbox)
             let tlsPort = try machine.sandbox.port()
             let redis = try await RedisServer(
-                settings: [
-                    "tls-port \(tlsPort)",
-                    "tls-cert-file \(certificate.path)",
-                    "tls-key-file \(certificate.keyPath)",
-                    "tls-auth-clients no",
-                ],
+                settings: certificate.redisSettings(tlsPort: tlsPort),
                 in: machine.sandbox
             )
             let wrongPort = scheme == "redis" ? tlsPort : redis.port

@@ -183,12 +183,7 @@ import WeChatSimulator
             try await machine.run("mkdir authorities && cp tls.pem authorities && openssl rehash authorities").checked()
             let tlsPort = try machine.sandbox.port()
             _ = try await RedisServer(
-                settings: [
-                    "tls-port \(tlsPort)",
-                    "tls-cert-file \(certificate.path)",
-                    "tls-key-file \(certificate.keyPath)",
-                    "tls-auth-clients no",
-                ],
+                settings: certificate.redisSettings(tlsPort: tlsPort),
                 in: machine.sandbox
             )
             try machine.configure(
