@@ -426,7 +426,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             dependencies: [
                 "Alarms", "Basics", "Callbacks", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
                 "KeeperServer", "KeeperStore", "RedisClient", "ServerFixtures", "Storage", "TestSupport", .nioCore,
-                .nioPosix,
+                .nioEmbedded, .nioHTTP1, .nioPosix,
             ]
         ),
         .testTarget(

@@ -1,6 +1,8 @@
 import Basics
 import FoundationEssentials
 import NIOCore
+import NIOEmbedded
+import NIOHTTP1
 import NIOPosix
 import TestSupport
 import Testing
@@ -120,6 +122,27 @@ import Testing
         }
     }
 
+    @Test func `a push whose body ends just as it times out closes the connection`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let server = node.server.http.mainPort.makeChannel()
+            let channel = NIOAsyncTestingChannel()
+            try await channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1))
+            let routed = try await channel.testingEventLoop.executeInContext {
+                let routed = server.setup(channel: channel, logger: node.log.logger)
+                try channel.pipeline.syncOperations.addHandler(RequestEndDropper())
+                return routed
+            }
+
+            let request = http("POST /callback/wx1?timestamp=1&nonce=1&msg_signature=0", [Requests.chunked]) + chunk("")
+            try await channel.writeInbound(ByteBuffer(string: request))
+            async let _ = server.handle(value: routed.get(), logger: node.log.logger)
+
+            let head = String(buffer: try await channel.waitForOutboundWrite())
+            #expect(head.hasPrefix("HTTP/1.1 503"))
+            #expect(head.contains("Connection: close"))
+        }
+    }
+
     @Test(.enabled(if: isLongRun, "needs --long"))
     func `the number of pushes held without a response is limited`() async throws {
         try await TestServer.with(Self.configuration()) { node in
@@ -209,5 +232,15 @@ import Testing
         let target = "/callback/\(appid)?timestamp=\(timestamp)&nonce=1&msg_signature=\(signature)"
         let headers = address.map { ["X-Forwarded-For: \($0)"] } ?? []
         return try await node.post(target, "<xml><Encrypt>\(ciphertext)</Encrypt></xml>", headers: headers)
+    }
+}
+
+/// Hides the end of a request from the router, which then times out although the connection has the whole body.
+private final class RequestEndDropper: ChannelInboundHandler {
+    typealias InboundIn = HTTPServerRequestPart
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if case .end = unwrapInboundIn(data) { return }
+        context.fireChannelRead(data)
     }
 }

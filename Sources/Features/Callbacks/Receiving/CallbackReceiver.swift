@@ -224,7 +224,12 @@ package final class CallbackReceiver: Sendable {
                 return .failure(error)
             }
         }
-        guard let result else { throw busyError(for: requester) }
+        guard let result else {
+            // Canceling the read ends the connection's whole inbound stream. Even if the rest of the body arrives
+            // before we respond, the router would never see another request.
+            requester.connection.disableKeepAlive()
+            throw busyError(for: requester)
+        }
         return try result.get()
     }
 

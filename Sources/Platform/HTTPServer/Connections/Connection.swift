@@ -35,6 +35,7 @@ package final class Connection: Sendable {
     private let evictionState = Mutex(EvictionState.evictable)
     private let isInputClosed = Atomic(false)
     private let hasStoppedWaiting = Atomic(false)
+    private let isKeepAliveDisabled = Atomic(false)
 
     package init(_ channel: any Channel) {
         self.channel = channel
@@ -49,6 +50,9 @@ package final class Connection: Sendable {
 
     /// Whether the caller waited for the current response, and then closed the connection.
     var hasGivenUp: Bool { hasStoppedWaiting.load(ordering: .relaxed) }
+
+    /// False after `disableKeepAlive`.
+    var isReusable: Bool { !isKeepAliveDisabled.load(ordering: .relaxed) }
 
     package var isKeptOpen: Bool {
         evictionState.withLock { evictionState in
@@ -95,6 +99,11 @@ package final class Connection: Sendable {
     /// The server does this automatically for small bodies.
     package func sendContinue() {
         channel.triggerUserOutboundEvent(ContinueEvent(), promise: nil)
+    }
+
+    /// Adds `Connection: close` to the upcoming response, and closes the connection after it.
+    package func disableKeepAlive() {
+        isKeepAliveDisabled.store(true, ordering: .relaxed)
     }
 
     /// Closes the connection without a response.

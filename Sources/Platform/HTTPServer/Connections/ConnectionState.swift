@@ -185,7 +185,12 @@ struct ConnectionState {
         since = now
     }
 
-    mutating func requestEnded(at now: NIODeadline) {
+    mutating func requestEnded(hasTrailers: Bool, at now: NIODeadline) {
+        // NIO's decoder treats trailers like headers. After `Connection: close`, for example, it rejects the next
+        // request, which behind a load balancer may be another caller's.
+        if hasTrailers {
+            exchange.disableKeepAlive()
+        }
         exchange.endRequest()
         enter(.responding, at: now)
     }
@@ -204,11 +209,11 @@ struct ConnectionState {
 
     // MARK: The response
 
-    mutating func beginResponse(isReady: Bool) {
+    mutating func beginResponse(allowsKeepAlive: Bool) {
         if phase == .readingBody {
             ignoreRemainingInput()
         }
-        if isQuiescing || !isReady {
+        if isQuiescing || !allowsKeepAlive {
             exchange.disableKeepAlive()
         }
         exchange.beginResponse()

@@ -105,8 +105,8 @@ final class ExchangeHandler: ChannelDuplexHandler {
             case (.readingBody, .body(var bytes)):
                 try state.bodyArrived(byteCount: bytes.readableBytes)
                 pendingBody.setOrWriteBuffer(&bytes)
-            case (.readingBody, .end):
-                state.requestEnded(at: loop.now)
+            case (.readingBody, .end(let trailers)):
+                state.requestEnded(hasTrailers: trailers != nil, at: loop.now)
                 endRequest(context)
             default:
                 state.ignoreRemainingInput()
@@ -185,6 +185,8 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     // MARK: The response
 
+    private var allowsKeepAlive: Bool { connection.isReusable && settings.isReady() }
+
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         guard state.acceptsResponse else {
             promise?.fail(ChannelError.outputClosed)
@@ -192,7 +194,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         }
         switch unwrapOutboundIn(data) {
         case .head(var head):
-            state.beginResponse(isReady: settings.isReady())
+            state.beginResponse(allowsKeepAlive: allowsKeepAlive)
             state.frame(&head)
             settings.standardHeaders.add(to: &head.headers, closesConnection: state.isLastResponse)
             context.write(wrapOutboundOut(.head(head)), promise: promise)
@@ -246,7 +248,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     ///
     /// The request must not be HEAD.
     private func sendCached(_ response: JSONResponse, _ context: ChannelHandlerContext) {
-        state.beginResponse(isReady: settings.isReady())
+        state.beginResponse(allowsKeepAlive: allowsKeepAlive)
         let bytes = settings.responseCache.bytes(of: response, closesConnection: state.isLastResponse)
         guard let bytes, let encoderContext else { return send(response, context) }
 

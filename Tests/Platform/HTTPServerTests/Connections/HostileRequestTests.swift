@@ -41,8 +41,7 @@ import Testing
         Sample(200, read(with: "X-Empty:", "X-Name: 商城")),
         Sample(200, read(with: "Connection: not-close")),
         Sample(200, http(login, body: Requests.read)),
-        Sample(200, chunkedLogin + chunkWithExtension(Requests.read) + "0\r\nX: y\r\n\r\n"),
-        Sample(200, chunkedLogin + "0\r\nX-Empty:\r\n\r\n"),
+        Sample(200, chunkedLogin + chunkWithExtension(Requests.read) + chunk("")),
     ]
 
     private static let closingSamples: [Sample] = [
@@ -54,6 +53,12 @@ import Testing
         Sample(200, read(with: "Connection: close\t")),
         Sample(200, read(with: "Proxy-Connection: close", "X-Name: 商城")),
         Sample(200, Requests.read.replacing("1.1", with: "1.0")),
+
+        // The request has a trailer.
+        Sample(200, chunkedLogin + chunkWithExtension(Requests.read) + "0\r\nX: y\r\n\r\n"),
+        Sample(200, chunkedLogin + "0\r\nX-Empty:\r\n\r\n"),
+        Sample(200, chunkedLogin + "0\r\nConnection: close\r\n\r\n"),
+        Sample(200, chunkedLogin + "0\r\nProxy-Connection: close\r\n\r\n"),
 
         // The response comes before the end of the body.
         Sample(401, http("POST /token/refresh", ["Content-Length: 9999"])),
@@ -125,6 +130,16 @@ import Testing
                 #expect(reply.status == sample.status, sample.label)
                 try #require(reply.header("Connection") == "close", sample.label)
                 #expect(try await connection.replyIfAny() == nil, sample.label)
+            }
+        }
+    }
+
+    /// Nothing is pipelined here, because that alone would close the connection after a routed request.
+    @Test func `a final or invalid request is told that the connection will close`() async throws {
+        try await TestServer.with { node in
+            for sample in Self.closingSamples {
+                let reply = try await node.send(sample.request)
+                #expect(reply.header("Connection") == "close", sample.label)
             }
         }
     }
