@@ -15,6 +15,21 @@ import WeChatSimulator
         }
     }
 
+    @Test func `the longest redirect fits in the balancer's buffer`() async throws {
+        try await withCluster {
+            $0.balancers = Balancer.installed
+        } do: { cluster in
+            // The query and the body may each have 1024 bytes, and a semicolon takes three in `Location`.
+            let value = String(repeating: ";", count: 1023)
+            let body = #"{"b":"\#(value)"}"#
+            let fromOutside = ["X-Forwarded-For": "203.0.113.1"]
+            for front in cluster.fronts {
+                let response = try await front.send("POST", "/sns/auth?a=\(value)", json: body, headers: fromOutside)
+                #expect(response.status == 307)
+            }
+        }
+    }
+
     @Test func `requests are still forwarded when no node has a token`() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
