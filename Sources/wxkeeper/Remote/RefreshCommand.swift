@@ -9,7 +9,11 @@ struct RefreshCommand: AsyncParsableCommand {
 
     static let configuration = CommandConfiguration(
         commandName: "refresh",
-        abstract: Localized(en: "Fetch a new token from WeChat now.", zh: "立即向微信获取新的 token。").translated
+        abstract: Localized(en: "Fetch a new token from WeChat now.", zh: "立即向微信获取新的 token。").translated,
+        discussion: Localized(
+            en: "This invalidates a stable token that other programs hold, even if wxkeeper has none.",
+            zh: "即使 wxkeeper 当前没有 token，也会顶掉其他程序持有的稳定版 token。"
+        ).translated
     )
 
     @Argument(help: ArgumentHelp(en: "The appid.", zh: "应用的 appid。"))

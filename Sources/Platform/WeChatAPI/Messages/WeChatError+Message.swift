@@ -18,6 +18,20 @@ extension WeChatError {
     /// The argument for `wxkeeper refresh`, or a placeholder if the advice is for many apps.
     private var appid: String { app?.rawValue ?? "APPID" }
 
+    /// The end of the advice for an error that pauses fetching for up to an hour.
+    private var waitOrRefresh: Localized {
+        Localized(
+            en: """
+                wxkeeper retries within an hour. Running `wxkeeper refresh \(appid)` with an admin's key is quicker, \
+                but invalidates a stable token that other programs hold
+                """,
+            zh: """
+                wxkeeper 会在一小时内自动重试。用管理员密钥执行 `wxkeeper refresh \(appid)` 恢复得更快，\
+                但会顶掉其他程序持有的稳定版 token
+                """
+        )
+    }
+
     private var explanation: Message {
         switch kind {
         case .busy:
@@ -49,12 +63,12 @@ extension WeChatError {
                     en: """
                         reset the quota, and look for programs that fetch tokens directly from WeChat. To reset it, \
                         POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (at most ten times a month). \
-                        Then click "Retry now" in the console (or run `wxkeeper refresh \(appid)` with an operator key)
+                        \(waitOrRefresh)
                         """,
                     zh: """
                         请重置调用次数，并排查是否有其他程序直接向微信获取 token。\
-                        用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），\
-                        然后在控制台点击“立即重试”（或带上运维密钥执行 `wxkeeper refresh \(appid)`）
+                        用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次）。\
+                        \(waitOrRefresh)
                         """
                 )
             )
@@ -76,14 +90,14 @@ extension WeChatError {
                     en: """
                         add each node's public IP address to the allow-list. Look for "IP 白名单" at \
                         developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 \
-                        → 开发设置 (Mini Program). If the app has no token, click "Retry now" in the console (or run \
-                        `wxkeeper refresh \(appid)` with an operator key)
+                        → 开发设置 (Mini Program). If an existing app has no token, just wait: wxkeeper retries within \
+                        two minutes
                         """,
                     zh: """
                         请把每个节点的出口 IP 都加入白名单。\
                         公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，\
                         小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。\
-                        添加后如果仍没有 token，请在控制台点击“立即重试”（或带上运维密钥执行 `wxkeeper refresh \(appid)`）
+                        已添加的应用如果还没有 token，稍等即可，wxkeeper 会在两分钟内自动重试
                         """
                 )
             )
@@ -157,14 +171,8 @@ extension WeChatError {
                     zh: "账号已受限、停用或注销"
                 ),
                 advice: Localized(
-                    en: """
-                        read the notices in WeChat's console. Once the account is restored, click "Retry now" in the \
-                        wxkeeper console (or run `wxkeeper refresh \(appid)` with an operator key)
-                        """,
-                    zh: """
-                        请登录微信后台查看通知，恢复后在控制台点击“立即重试”\
-                        （或带上运维密钥执行 `wxkeeper refresh \(appid)`）
-                        """
+                    en: "read the notices in WeChat's console. Once the account is restored, \(waitOrRefresh)",
+                    zh: "请登录微信后台查看通知。账号恢复后，\(waitOrRefresh)"
                 )
             )
         case .wrongSecret:

@@ -188,7 +188,7 @@ export function showRemoveApp(app) {
 
 export function refreshButton(credential) {
   if (!canOperate() || credential.type === "ticket") return null;
-  const submitLabel = credential.error ? t("Retry now", "立即重试") : t("Force a refresh", "强制刷新");
+  const submitLabel = t("Force a refresh", "强制刷新");
   return button(submitLabel, () => showRefresh(credential, submitLabel));
 }
 
@@ -205,8 +205,10 @@ function showRefresh(app, submitLabel) {
     title: t(`Fetch a new token for ${appLabel(app)}?`, `为 ${appLabel(app)} 重新获取 token？`),
     submitLabel,
     content: element("p", t(
-      "This counts against WeChat's daily quota. The current token, if any, may stop working within five minutes.",
-      "此操作会占用微信的每日调用额度，原有 token 可能在 5 分钟内失效。",
+      "This counts against WeChat's daily quota. The current token, if any, may stop working within five minutes. "
+        + "A stable token that other programs hold is invalidated, even if wxkeeper has none.",
+      "此操作会占用微信的每日调用额度，原有 token 可能在 5 分钟内失效。"
+        + "即使 wxkeeper 当前没有 token，也会顶掉其他程序持有的稳定版 token。",
     )),
     submit,
   });
