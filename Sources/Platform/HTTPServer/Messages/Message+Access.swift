@@ -76,7 +76,7 @@ extension Message {
 
     package static func permissionMissing(client: String, permission: Client.Permission) -> Message {
         let advice =
-            if permission == .admin {
+            if permission == .admin || permission == .operate {
                 Localized(en: "use an admin's key, such as admin.key", zh: "请改用管理员密钥，如 admin.key")
             } else {
                 Localized(en: "add it to the client's \"can\" list", zh: "请把它加入该客户端的 can")

@@ -11,6 +11,8 @@ import WeChatSimulator
             let add = "wxkeeper client add shop --apps \(appid) --can read,refresh --limits reads=5/s"
             let asProgram = try await machine.run("\(add) --key-file .local/state/wxkeeper/client.key")
             #expect(asProgram.errors.contains("lacks the admin permission; use an admin's key"))
+            let refresh = try await machine.run("wxkeeper refresh \(appid) --key-file .local/state/wxkeeper/client.key")
+            #expect(refresh.errors.contains("lacks the operate permission; use an admin's key"))
             try await machine.run("\(add) >shop.key").checked()
             #expect(try await machine.run("\(add) >empty.key").errors.contains(/already exists.*client rotate shop/))
             #expect(try await machine.run("wxkeeper token --key-file empty.key").errors.contains("the file is empty"))
