@@ -10,7 +10,9 @@ final class ProtocolCheck: ChannelInboundHandler {
     /// The type of the record that opens a TLS connection (RFC 8446, 5.1).
     private static let tlsHandshake: UInt8 = 22
     /// The signatures of versions 1 and 2 of HAProxy's PROXY protocol.
-    private static let proxySignatures = ["PROXY ", "\r\n\r\n\0\r\nQUIT"]
+    ///
+    /// An HTTP request with the method `PROXY` must not match: without a response, nginx marks the node as failed.
+    private static let proxySignatures = ["PROXY TCP", "PROXY UNKNOWN", "\r\n\r\n\0\r\nQUIT"]
 
     private let expectsTLS: Bool
     private let report: (Message) -> Void

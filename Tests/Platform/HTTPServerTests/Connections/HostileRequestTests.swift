@@ -74,6 +74,7 @@ import Testing
         Sample(400, read(with: "X : y")),
         Sample(400, read(with: "X: \0")),
         Sample(400, http("OPTIONS *")),
+        Sample(400, http("PROXY /token")),
 
         // The body length is ambiguous.
         Sample(400, http(login, ["Content-Length: 6"], body: "hello")),
@@ -135,7 +136,7 @@ import Testing
     }
 
     /// Nothing is pipelined here, because that alone would close the connection after a routed request.
-    @Test func `a final or invalid request is told that the connection will close`() async throws {
+    @Test func `the response to a final or invalid request announces the close`() async throws {
         try await TestServer.with { node in
             for sample in Self.closingSamples {
                 let reply = try await node.send(sample.request)
