@@ -51,8 +51,7 @@ package final class Connection: Sendable {
     /// Whether the caller waited for the current response, and then closed the connection.
     var hasGivenUp: Bool { hasStoppedWaiting.load(ordering: .relaxed) }
 
-    /// False after `disableKeepAlive`.
-    var isReusable: Bool { !isKeepAliveDisabled.load(ordering: .relaxed) }
+    var allowsKeepAlive: Bool { !isKeepAliveDisabled.load(ordering: .relaxed) }
 
     package var isKeptOpen: Bool {
         evictionState.withLock { evictionState in

@@ -185,7 +185,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     // MARK: The response
 
-    private var allowsKeepAlive: Bool { connection.isReusable && settings.isReady() }
+    private var allowsKeepAlive: Bool { connection.allowsKeepAlive && settings.isReady() }
 
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         guard state.acceptsResponse else {

@@ -19,9 +19,10 @@ import WeChatSimulator
         try await withCluster {
             $0.balancers = Balancer.installed
         } do: { cluster in
-            // The query and the body may each have 1024 bytes, and a semicolon takes three in `Location`.
+            // The query and the body may each have 1024 bytes of names and values. Escaping triples a semicolon.
             let value = String(repeating: ";", count: 1023)
             let body = #"{"b":"\#(value)"}"#
+            // A call from a client's address would be forwarded instead.
             let fromOutside = ["X-Forwarded-For": "203.0.113.1"]
             for front in cluster.fronts {
                 let response = try await front.send("POST", "/sns/auth?a=\(value)", json: body, headers: fromOutside)
