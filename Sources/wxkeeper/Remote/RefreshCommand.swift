@@ -11,8 +11,8 @@ struct RefreshCommand: AsyncParsableCommand {
         commandName: "refresh",
         abstract: Localized(en: "Fetch a new token from WeChat now.", zh: "立即向微信获取新的 token。").translated,
         discussion: Localized(
-            en: "This invalidates a stable token that other programs hold, even if wxkeeper has none.",
-            zh: "即使 wxkeeper 当前没有 token，也会顶掉其他程序持有的稳定版 token。"
+            en: "This invalidates any stable token that other programs hold, even if wxkeeper has none.",
+            zh: "即使 wxkeeper 当前没有 token，此命令也会顶掉其他程序持有的稳定版 token。"
         ).translated
     )
 

@@ -173,7 +173,7 @@ extension Message {
                 zh: "无法向微信验证 AppSecret，未做任何修改：\(cause)"
             ),
             consequence: Localized(
-                en: "to save it without verification, use --force (?force=true)",
+                en: "to save the change without verification, use --force (?force=true)",
                 zh: "如需跳过验证直接保存，请加 --force（?force=true）"
             ),
             cause: cause

@@ -22,11 +22,11 @@ extension WeChatError {
     private var waitOrRefresh: Localized {
         Localized(
             en: """
-                wxkeeper retries within an hour. Running `wxkeeper refresh \(appid)` with an admin's key is quicker, \
-                but invalidates a stable token that other programs hold
+                wxkeeper retries within an hour for a configured app. Running `wxkeeper refresh \(appid)` with an \
+                admin's key is quicker, but invalidates any stable token that other programs hold
                 """,
             zh: """
-                wxkeeper 会在一小时内自动重试。用管理员密钥执行 `wxkeeper refresh \(appid)` 恢复得更快，\
+                已配置的应用会在一小时内自动重试。用管理员密钥执行 `wxkeeper refresh \(appid)` 恢复得更快，\
                 但会顶掉其他程序持有的稳定版 token
                 """
         )
@@ -90,14 +90,13 @@ extension WeChatError {
                     en: """
                         add each node's public IP address to the allow-list. Look for "IP 白名单" at \
                         developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 \
-                        → 开发设置 (Mini Program). If an existing app has no token, just wait: wxkeeper retries within \
-                        two minutes
+                        → 开发设置 (Mini Program). Then wait: for a configured app, wxkeeper retries within two minutes
                         """,
                     zh: """
                         请把每个节点的出口 IP 都加入白名单。\
                         公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，\
                         小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。\
-                        已添加的应用如果还没有 token，稍等即可，wxkeeper 会在两分钟内自动重试
+                        加入后稍等即可，已配置的应用会在两分钟内自动重试
                         """
                 )
             )
