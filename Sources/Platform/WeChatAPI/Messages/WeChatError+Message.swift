@@ -26,7 +26,7 @@ extension WeChatError {
                 admin's key is quicker, but invalidates any stable token that other programs hold
                 """,
             zh: """
-                已配置的应用会在一小时内自动重试。用管理员密钥执行 `wxkeeper refresh \(appid)` 恢复得更快，\
+                对已配置的应用，wxkeeper 会在一小时内自动重试。用管理员密钥执行 `wxkeeper refresh \(appid)` 恢复得更快，\
                 但会顶掉其他程序持有的稳定版 token
                 """
         )
@@ -96,7 +96,7 @@ extension WeChatError {
                         请把每个节点的出口 IP 都加入白名单。\
                         公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，\
                         小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。\
-                        加入后稍等即可，已配置的应用会在两分钟内自动重试
+                        加入后稍等即可：对已配置的应用，wxkeeper 会在两分钟内自动重试
                         """
                 )
             )

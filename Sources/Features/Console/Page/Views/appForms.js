@@ -206,7 +206,7 @@ function showRefresh(app, submitLabel) {
     submitLabel,
     content: element("p", t(
       "This counts against WeChat's daily quota. The current token, if any, may stop working within five minutes. "
-        + "This also invalidates any stable token that other programs hold, even if wxkeeper has none.",
+        + "A refresh also invalidates any stable token that other programs hold, even if wxkeeper has none.",
       "此操作会占用微信的每日调用额度，原有 token 可能在 5 分钟内失效。"
         + "即使 wxkeeper 当前没有 token，刷新也会顶掉其他程序持有的稳定版 token。",
     )),
