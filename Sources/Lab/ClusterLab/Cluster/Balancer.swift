@@ -55,7 +55,7 @@ package enum Balancer: String, CaseIterable, Sendable {
     private static func haproxyConfiguration(port: Int, for cluster: Cluster) -> String {
         var text = String(decoding: PackageResources.haproxy_cfg, as: UTF8.self)
         if let certificate = cluster.certificate {
-            text.replace(":2130", with: ":2130 ssl crt \(certificate.path)")
+            text.replace(":2130", with: ":2130 ssl crt \(certificate.path) alpn http/1.1")
             text.replace("# default-server ssl", with: "default-server ssl")
             text.replace("/etc/haproxy/wxkeeper-ca.pem", with: certificate.path)
         }

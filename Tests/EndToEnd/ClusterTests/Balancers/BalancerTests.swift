@@ -15,6 +15,22 @@ import WeChatSimulator
         }
     }
 
+    @Test func `neither of HAProxy's ports speaks HTTP2`() async throws {
+        try await withCluster {
+            $0.balancers = [.haproxy]
+            $0.nodes = 1
+        } do: { cluster in
+            for front in [cluster.front, cluster.publicFront] {
+                let url = front.url + "/livez"
+                let overHTTP1 = try await curl(["--http1.1", url])
+                let overHTTP2 = try await curl(["--http2-prior-knowledge", url])
+
+                #expect(overHTTP1.contains("alive"))
+                #expect(!overHTTP2.contains("alive"))
+            }
+        }
+    }
+
     @Test func `the longest redirect fits in the balancer's buffer`() async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
