@@ -425,8 +425,8 @@ let folders: KeyValuePairs<String, [Target]> = [
             name: "CallbacksTests",
             dependencies: [
                 "Alarms", "Basics", "Callbacks", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
-                "KeeperServer", "KeeperStore", "RedisClient", "ServerFixtures", "Storage", "TestSupport", .nioCore,
-                .nioEmbedded, .nioHTTP1, .nioPosix,
+                "KeeperServer", "KeeperStore", "Localization", "RedisClient", "ServerFixtures", "Storage",
+                "TestSupport", .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix,
             ]
         ),
         .testTarget(

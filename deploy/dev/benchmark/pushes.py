@@ -31,7 +31,7 @@ def measure(programs, seconds):
     for name, program in programs.items():
         with Sandbox() as sandbox:
             node = start_node(sandbox, program)
-            # Warm up, so that the node has its connections to the subscriber.
+            # Warm up.
             batch.send(node, make_pushes(STEADY_RATE, "text"), "<Encrypt>")
 
             steady = batch.send(node, make_pushes(count, "text"), "<Encrypt>", STEADY_RATE)

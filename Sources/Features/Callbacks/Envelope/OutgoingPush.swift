@@ -34,7 +34,14 @@ package struct OutgoingPush: Codable, Sendable {
         var url = url
         url.query = [url.query, query].compactMap(\.self).joined(separator: "&")
         let headers = ["Content-Type": contentType, "User-Agent": "Mozilla/4.0", "X-Wxkeeper-Event": eventID]
-        return CurlRequest(url, method: "POST", headers: headers, body: bodyBytes)
+        var request = CurlRequest(url, method: "POST", headers: headers, body: bodyBytes)
+
+        // A program may keep working after it has responded, or respond twice. On a reused connection, the next push
+        // would then go unread, or get this push's response.
+        request.sharesConnection = false
+        // Ask the subscriber to close first. Otherwise a backlog would leave all our local ports in TIME_WAIT.
+        request.headers["Connection"] = "close"
+        return request
     }
 
     private static func envelope(around ciphertext: String, head: MessageHead) -> [UInt8] {
