@@ -27,6 +27,8 @@ extension EasyHandle {
         try setRequestLine(of: request)
         try setBodyLength(of: request)
         try setHeaders(request.headers)
+        // libcurl 7.88 would inflate `Transfer-Encoding: gzip` even while paused, which bypasses our size limits.
+        try set(CURLOPT_HTTP_CONTENT_DECODING, to: false)
     }
 
     private func setTimeouts(total: Duration, connect: Duration) throws(CurlError) {

@@ -157,6 +157,21 @@ private func makeRequest(to baseURL: String) throws -> CurlRequest {
         }
     }
 
+    @Test func `a compressed response is never inflated`() async throws {
+        try await Sandbox.with { sandbox in
+            let port = try sandbox.port()
+            let server = try await sandbox.start(TestProgram.path("gzip_server.py"), ["\(port)", "inflated"])
+            try await server.waitFor("listening")
+            let request = CurlRequest(try HTTPURL("http://127.0.0.1:\(port)/"))
+
+            // Newer versions of libcurl may reject the response.
+            let response = try? await client.send(request, before: farDeadline)
+
+            try await server.waitFor("responded")
+            #expect(response?.body != Array("inflated".utf8))
+        }
+    }
+
     @Test func `a proxy in the environment is ignored`() async {
         await #expect(processExitsWith: .success) {
             // SAFETY: This runs in a separate process, where no other thread reads the environment yet.
