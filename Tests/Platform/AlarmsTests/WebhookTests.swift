@@ -93,6 +93,39 @@ import Testing
         }
     }
 
+    @Test func `an alarm is posted directly if the proxy is down`() async throws {
+        try await Sandbox.with { sandbox in
+            let closedPort = try sandbox.port()
+
+            let delivery = try await postToBot(throughProxyAt: closedPort, in: sandbox)
+
+            #expect(delivery.isDelivered)
+        }
+    }
+
+    @Test func `an alarm that the proxy may have forwarded is not posted directly`() async throws {
+        try await Sandbox.with { sandbox in
+            let proxyPort = try await startServer(respondingWith: "", in: sandbox)
+
+            let delivery = try await postToBot(throughProxyAt: proxyPort, in: sandbox)
+
+            #expect(!delivery.isDelivered)
+        }
+    }
+
+    @Test func `the proxy's error is reported if the direct attempt fails too`() async throws {
+        try await Sandbox.with { sandbox in
+            let proxyPort = try sandbox.port()
+            let botPort = try sandbox.port()
+            let proxy = Secret("http://127.0.0.1:\(proxyPort)")
+            let webhook = try makeWebhook("format: wecom", url: "http://127.0.0.1:\(botPort)/send", proxy: proxy)
+
+            let delivery = await webhook.post(oneAlarm)
+
+            #expect(delivery.response.contains("\(proxyPort)"))
+        }
+    }
+
     @Test func `a DingTalk message is signed in the query`() throws {
         let webhook = try makeWebhook("format: dingtalk, secret: { value: SEC1 }")
 
@@ -174,6 +207,22 @@ import Testing
 
         #expect(formatter.document(of: .test).test == true)
         #expect(formatter.document(of: oneAlarm).test == nil)
+    }
+
+    /// Posts an alarm to a WeCom bot that accepts every message.
+    private func postToBot(throughProxyAt proxyPort: Int, in sandbox: Sandbox) async throws -> Webhook.Delivery {
+        let botPort = try await startServer(respondingWith: "HTTP/1.1 200 OK\r\n\r\n{\"errcode\":0}", in: sandbox)
+        let proxy = Secret("http://127.0.0.1:\(proxyPort)")
+        let webhook = try makeWebhook("format: wecom", url: "http://127.0.0.1:\(botPort)/", proxy: proxy)
+        return await webhook.post(oneAlarm)
+    }
+
+    /// Returns the port of a new server that reads a request for `/`, writes `response` and closes the connection.
+    private func startServer(respondingWith response: String, in sandbox: Sandbox) async throws -> Int {
+        let port = try sandbox.port()
+        let file = try sandbox.write(response, to: "response-\(port)")
+        try await sandbox.start(TestProgram.path("scripted_wechat.py"), ["\(port)", file]).waitFor("listening")
+        return port
     }
 }
 

@@ -51,15 +51,15 @@ package struct Webhook: Sendable {
         )
     }
 
-    /// Posts a test message with a five-second timeout.
+    /// Posts a test message, which takes up to five seconds, or ten with a proxy.
     package func postTest() async -> Delivery {
         await post(.test)
     }
 
-    /// Posts one message without retrying.
+    /// Posts one message, at most once.
     func post(_ batch: AlarmFormatter.Batch) async -> Delivery {
         do {
-            let response = try await CurlClient.shared.send(request(for: batch, at: .now), timeout: Self.timeout)
+            let response = try await send(request(for: batch, at: .now))
             return delivery(status: response.status, body: response.body)
         } catch {
             // A `CurlError` includes only the URL's host and port.
@@ -115,6 +115,23 @@ package struct Webhook: Sendable {
             response += " (\(reason))"
         }
         return Delivery(isDelivered: code == 0, response: response)
+    }
+
+    /// Sends a request, and tries once without the proxy if nothing could be sent through it.
+    ///
+    /// A dead proxy stops all token fetches, so the alarm about them must not depend on it.
+    ///
+    /// - Throws: The error of the first attempt.
+    private func send(_ request: CurlRequest) async throws(CurlError) -> CurlResponse {
+        do {
+            return try await CurlClient.shared.send(request, timeout: Self.timeout)
+        } catch {
+            guard request.proxy != nil, !error.wasSent else { throw error }
+            var direct = request
+            direct.proxy = nil
+            guard let response = try? await CurlClient.shared.send(direct, timeout: Self.timeout) else { throw error }
+            return response
+        }
     }
 
     /// Extracts the bot's error text.
