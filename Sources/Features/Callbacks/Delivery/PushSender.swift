@@ -19,7 +19,7 @@ final class PushSender: Sendable {
 
     init(maxDeliveries: Int, logger: ThrottledLogger) {
         // Use a separate DNS cache, because many subscriber hosts could evict WeChat and Redis from the shared one.
-        // Deliveries never share a connection, but `usesKeepAlive` also saves a DNS lookup for each one.
+        // `usesKeepAlive` is on only because it caches addresses. Deliveries never share a connection.
         curl = CurlClient(limit: maxDeliveries, usesKeepAlive: true, hostNames: HostNames())
         self.logger = logger
     }

@@ -14,7 +14,7 @@ struct AlarmSender: Sendable {
     let board: AlarmBoard
     let logger: Logger
 
-    /// Posts one message at most once, and logs a failure unless it repeats the previous one.
+    /// Posts one message, and logs a failure unless it repeats the previous one.
     func send(_ batch: AlarmFormatter.Batch) async -> Webhook.Delivery {
         let delivery = await webhook.post(batch)
 

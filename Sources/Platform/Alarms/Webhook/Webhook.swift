@@ -56,7 +56,7 @@ package struct Webhook: Sendable {
         await post(.test)
     }
 
-    /// Posts one message, at most once.
+    /// Posts one message.
     func post(_ batch: AlarmFormatter.Batch) async -> Delivery {
         do {
             let response = try await send(request(for: batch, at: .now))
@@ -119,7 +119,7 @@ package struct Webhook: Sendable {
 
     /// Sends a request, and tries once without the proxy if nothing could be sent through it.
     ///
-    /// A dead proxy stops all token fetches, so the alarm about them must not depend on it.
+    /// A dead proxy stops all token fetches, and must not also stop the alarm.
     ///
     /// - Throws: The error of the first attempt.
     private func send(_ request: CurlRequest) async throws(CurlError) -> CurlResponse {
