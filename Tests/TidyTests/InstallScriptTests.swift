@@ -15,6 +15,10 @@ import Testing
         #expect(try await install(swiftVersion: swiftVersion).errors.contains("apt-get got redis-server"))
     }
 
+    @Test func `apt is told to wait for its lock`() async throws {
+        #expect(try await install(swiftVersion: "6.3").errors.contains("apt-get got DPkg::Lock::Timeout=600"))
+    }
+
     @Test func `an old libcurl is rejected before the servers are installed`() async throws {
         let result = try await install(swiftVersion: "6.3", libcurlVersion: "7.81.0")
 
