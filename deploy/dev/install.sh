@@ -110,7 +110,7 @@ if ((EUID != 0)) && ! has_program sudo; then
     fail 'Run this as root, then try again:' "  apt-get install ${missing[*]}"
 fi
 
-echo "Installing ${missing[*]} (waits up to 10 minutes if another apt is running)" >&2
+echo "Installing ${missing[*]} (waits up to 10 minutes for any other apt to finish installing)" >&2
 # One broken source fails the update, although the others may have all that we need.
 as_root apt-get update -qq || echo 'apt-get update failed; trying to install anyway' >&2
 # libcurl comes first, so that no servers are left on a system that cannot build wxkeeper.
