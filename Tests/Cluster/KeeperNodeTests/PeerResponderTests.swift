@@ -40,9 +40,28 @@ import Testing
         }
     }
 
-    @Test func `a replayed request is ignored`() async throws {
+    /// Only its presence matters, because `TestCluster` supplies the store and the secret.
+    private let clusterSection = "cluster: { redis: 'redis://unused', secret: { value: an-unused-cluster-secret } }"
+
+    @Test func `a single node ignores a request made with its own secret`() async throws {
         try await TestCluster.run { cluster in
             let sender = Sender(to: try await cluster.start())
+
+            #expect(await sender.send() == nil)
+        }
+    }
+
+    @Test func `a cluster node responds even if it is alone and has no store`() async throws {
+        try await TestCluster.run { cluster in
+            let sender = Sender(to: try await cluster.start(yaml: clusterSection, isStoreDown: true))
+
+            #expect(await sender.sendAndDecrypt() == .response(.unknownApp))
+        }
+    }
+
+    @Test func `a replayed request is ignored`() async throws {
+        try await TestCluster.run { cluster in
+            let sender = Sender(to: try await cluster.start(yaml: clusterSection))
 
             #expect(await sender.sendAndDecrypt() == .response(.unknownApp))
             #expect(await sender.send() == nil)
@@ -51,7 +70,7 @@ import Testing
 
     @Test func `a node shares its failing requests`() async throws {
         try await TestCluster.run { cluster in
-            let node = try await cluster.start()
+            let node = try await cluster.start(yaml: clusterSection)
             node.service.outcomes.addFailure(.inDoubt, to: OutcomeSeries(of: .call, by: .client(id: "shop")))
             var sender = Sender(to: node)
             sender.request.operation = .outcomes
@@ -63,9 +82,9 @@ import Testing
 
     @Test func `a follower does not forward a step-down a second time`() async throws {
         try await TestCluster.run { cluster in
-            let leader = try await cluster.start("a")
+            let leader = try await cluster.start("a", yaml: clusterSection)
             try await leader.waitForCredential()
-            let follower = try await cluster.start("b")
+            let follower = try await cluster.start("b", yaml: clusterSection)
             try await follower.waitForCredential()
             var sender = Sender(to: follower)
             sender.request.operation = .stepDown(client: "ops")
@@ -82,7 +101,7 @@ import Testing
 
     @Test func `a command for another incarnation is rejected`() async throws {
         try await TestCluster.run { cluster in
-            var sender = Sender(to: try await cluster.start())
+            var sender = Sender(to: try await cluster.start(yaml: clusterSection))
             sender.request.recipient -= 1
 
             #expect(await sender.sendAndDecrypt() == .wrongRecipient)
@@ -91,7 +110,7 @@ import Testing
 
     @Test func `a query for another node is rejected`() async throws {
         try await TestCluster.run { cluster in
-            var sender = Sender(to: try await cluster.start())
+            var sender = Sender(to: try await cluster.start(yaml: clusterSection))
             sender.request.operation = .status
             sender.request.recipient -= 1
             sender.request.recipientName = NodeName("another")
@@ -102,7 +121,7 @@ import Testing
 
     @Test func `a request from another cluster with the same secret is ignored`() async throws {
         try await TestCluster.run { cluster in
-            var sender = Sender(to: try await cluster.start())
+            var sender = Sender(to: try await cluster.start(yaml: clusterSection))
             sender.keyring = Keyring(cluster.secret).derived(for: "peers another")
 
             #expect(await sender.send() == nil)
@@ -111,7 +130,7 @@ import Testing
 
     @Test func `an expired request is rejected with the current time`() async throws {
         try await TestCluster.run { cluster in
-            var sender = Sender(to: try await cluster.start())
+            var sender = Sender(to: try await cluster.start(yaml: clusterSection))
             sender.request.time = sender.request.time - .seconds(61)
 
             let reply = await sender.sendAndDecrypt()

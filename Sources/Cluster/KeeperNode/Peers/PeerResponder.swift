@@ -19,6 +19,7 @@ package final class PeerResponder: Sendable {
     private static let tolerance = Duration.seconds(60)
 
     private let node: any NodeAPI
+    private let isSingleNode: Bool
     private let keyring: Keyring
     private let logger: Logger
     private let clock = PeerClock()
@@ -27,12 +28,15 @@ package final class PeerResponder: Sendable {
     package init(node: any NodeAPI, logger: Logger) {
         self.node = node
         self.logger = logger
-        let cluster = node.directory.value.configuration.clusterName
-        keyring = node.keyring.derived(for: PeerRequest.purpose(in: cluster))
+        let configuration = node.directory.value.configuration
+        isSingleNode = configuration.cluster == nil
+        keyring = node.keyring.derived(for: PeerRequest.purpose(in: configuration.clusterName))
     }
 
     /// Returns the encrypted reply, or nil if the request is a replay or did not come from a node in this cluster.
     package func respond(to body: [UInt8]) async -> [UInt8]? {
+        // A single node has no peers, so a valid request could only come from an attacker who has stolen its secret.
+        guard !isSingleNode else { return nil }
         guard let request = decrypt(body) else { return nil }
         guard request.isAddressed(to: node.state.me) else { return encrypt(.wrongRecipient, for: request) }
 
