@@ -72,10 +72,13 @@ package enum InitPhrase {
         )
     }
 
-    package static func stateExists(_ path: String) -> Localized {
+    package static func stateExists(in directory: String) -> Localized {
         Localized(
-            en: "\(verbatim: path) holds the apps and clients of an earlier installation; move it away to start over",
-            zh: "\(verbatim: path) 里有之前安装留下的应用和客户端；如果要重新开始，请先移走该文件"
+            en: """
+                \(verbatim: directory) holds the apps, clients and secrets of an earlier installation; to start over, \
+                stop the old node and move the whole directory away
+                """,
+            zh: "\(verbatim: directory) 里有之前安装留下的应用、客户端和密钥；如果要重新开始，请先停掉旧节点，再移走整个目录"
         )
     }
 

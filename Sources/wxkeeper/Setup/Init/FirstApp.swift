@@ -25,7 +25,7 @@ struct FirstApp {
 
         let path = RegistryFile(in: configuration.node.state, of: configuration.cluster).path
         guard !FileManager.default.fileExists(atPath: path) else {
-            throw CommandError(.usage, InitPhrase.stateExists(path))
+            throw CommandError(.usage, InitPhrase.stateExists(in: configuration.node.state))
         }
 
         // The stores hold the directory's lock, and create a single node's secret.

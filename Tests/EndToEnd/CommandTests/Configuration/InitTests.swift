@@ -58,6 +58,21 @@ import WeChatSimulator
         }
     }
 
+    @Test func `moving away the path that init names gives the node a new secret`() async throws {
+        try await Machine.with { machine in
+            try await machine.run("\(initialize) a").checked()
+            let oldSecret = try await machine.run("cat a/state/secret").checked()
+            try await machine.run("rm a/wxkeeper.yaml a/*.key").checked()
+
+            let errors = try await machine.run("\(initialize) a").errors
+            let match = errors.firstMatch(of: /(?<path>\S+) holds/)
+            let path = try #require(match).path
+            try await machine.run("mv \(path) old && \(initialize) a").checked()
+
+            #expect(try await machine.run("cat a/state/secret").checked() != oldSecret)
+        }
+    }
+
     @Test func `a CorpID is rejected for kinds other than WeCom`() async throws {
         try await Machine.with { machine in
             let variables = "WXKEEPER_APPID=ww0123456789abcdef WXKEEPER_APPSECRET=\(appSecret)"
