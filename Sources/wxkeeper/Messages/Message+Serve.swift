@@ -51,14 +51,22 @@ extension Message {
         )
     )
 
-    package static func defaultKeyUnused(path: String) -> Message {
-        Message(
+    static func defaultKeyUnused(_ holder: DefaultKey.Holder, path: String) -> Message {
+        let settings =
+            switch holder {
+            case .programs: "apps: all, can: [read, refresh, login]"
+            case .admin: "can: [admin]"
+            }
+        return Message(
             code: "default-key-unused",
             severity: .warning,
-            summary: Localized(en: "the key in \(path) no longer works", zh: "\(path) 中的密钥已不再生效"),
+            summary: Localized(
+                en: "the key in \(path) no longer works with this configuration",
+                zh: "使用这份配置后，\(path) 中的密钥不再生效"
+            ),
             advice: Localized(
-                en: "list it under clients, or delete the file",
-                zh: "请把它加入 clients，或删除该文件"
+                en: "if you replaced it on purpose, delete the key file; otherwise list it under clients (\(settings))",
+                zh: "如果是有意换掉的，请删除该密钥文件；否则请把它加入 clients（\(settings)）"
             )
         )
     }

@@ -115,8 +115,8 @@ final class Reloader: Service {
         logger.logWarnings(of: loaded)
         let next = defaultClients.added(to: loaded)
         let certificateProblems = await activeConfiguration.apply(next)
-        _ = try? await BlockingWork.run(within: Self.readTimeout) { [logger] in
-            DefaultClients.warnIfKeyIsUnused(in: next, logger: logger)
+        let keyWarnings = try? await BlockingWork.run(within: Self.readTimeout) {
+            DefaultClients.unusedKeyWarnings(for: next)
         }
 
         let directory = node.directory.value
@@ -126,7 +126,7 @@ final class Reloader: Service {
 
         var warnings = next.warnings.prefix(Self.maxProblems).map { $0.text(in: language) }
         let directoryProblems = DirectoryReview(directory).all.prefix(Self.maxProblems)
-        for message in certificateProblems.warnings + directoryProblems {
+        for message in (keyWarnings ?? []) + certificateProblems.warnings + directoryProblems {
             logger.log(message)
             warnings.append(message.sentence(in: language))
         }

@@ -3,7 +3,6 @@ import HTTPServer
 import KeeperConfiguration
 import KeeperCore
 import Localization
-import Logging
 
 /// Provides clients for the `DefaultKey`s when a node starts with no clients configured.
 struct DefaultClients {
@@ -52,13 +51,14 @@ struct DefaultClients {
         hasFile ? configuration.clients.isEmpty : !configuration.hasAdmin
     }
 
-    /// Logs a warning if the default key on disk no longer works.
+    /// Returns a warning for each readable default key in `node.state` that belongs to no client.
     ///
     /// This performs blocking I/O.
-    static func warnIfKeyIsUnused(in configuration: Configuration, logger: Logger) {
-        let key = DefaultKey(.programs, stateDirectory: configuration.node.state)
-        if isUnused(key, by: configuration.clients) {
-            logger.log(.defaultKeyUnused(path: key.path))
+    static func unusedKeyWarnings(for configuration: Configuration) -> [Message] {
+        DefaultKey.Holder.allCases.compactMap { holder in
+            let key = DefaultKey(holder, stateDirectory: configuration.node.state)
+            guard isUnused(key, by: configuration.clients) else { return nil }
+            return .defaultKeyUnused(holder, path: key.path)
         }
     }
 

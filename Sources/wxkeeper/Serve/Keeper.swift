@@ -46,7 +46,9 @@ struct Keeper {
     ) async throws {
         logger.logWarnings(of: loaded)
         let configuration = defaultClients.added(to: loaded)
-        DefaultClients.warnIfKeyIsUnused(in: configuration, logger: logger)
+        for message in DefaultClients.unusedKeyWarnings(for: configuration) {
+            logger.log(message)
+        }
 
         let stores = try Stores(for: configuration, logger: logger)
         let registrar = try await Registrar(file: configuration, copy: stores.registryCopy, log: stores.registryLog)

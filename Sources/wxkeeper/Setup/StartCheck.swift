@@ -135,6 +135,7 @@ struct StartCheck {
         do {
             let clients = try DefaultClients(for: configuration, hasFile: file != nil, isDryRun: true)
             configuration = clients.added(to: configuration)
+            warnings += DefaultClients.unusedKeyWarnings(for: configuration).map { $0.sentence(in: .user) }
         } catch {
             errors.append(error.message)
         }

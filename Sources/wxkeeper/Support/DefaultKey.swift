@@ -6,7 +6,7 @@ struct DefaultKey {
     /// Who uses the key.
     ///
     /// The raw value is the file name.
-    enum Holder: String {
+    enum Holder: String, CaseIterable {
         case programs = "client.key"
         case admin = "admin.key"
     }

@@ -122,6 +122,35 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: ["check", "reload"])
+    func `a first client causes a warning about both generated keys`(command: String) async throws {
+        try await Machine.with { machine in
+            let line = "wxkeeper \(command) --config a.yaml"
+            try machine.configure()
+            try await machine.serve()
+            #expect(try await !machine.run(line).errors.contains("no longer works"))
+
+            try machine.configure(clientSection)
+            let result = try await machine.run(line)
+
+            #expect(result.terminationStatus == .exited(0))
+            #expect(result.errors.contains("client.key no longer works"))
+            #expect(result.errors.contains("admin.key no longer works"))
+        }
+    }
+
+    @Test func `a node warns at startup if a file and one key variable disable the other key`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.run("mkdir state && echo a-generated-admin-key >state/admin.key").checked()
+
+            let variables = "WXKEEPER_STATE=state WXKEEPER_CLIENT_KEY=\(clientKey)"
+            let node = try await machine.serve("\(variables) wxkeeper serve --config a.yaml")
+
+            try await node.waitFor("admin.key no longer works")
+        }
+    }
+
     @Test func `the generated key still works after adding a cluster`() async throws {
         try await Machine.with { machine in
             try machine.configure()
