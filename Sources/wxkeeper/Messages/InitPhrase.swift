@@ -164,8 +164,13 @@ package enum InitPhrase {
     }
 
     package static let keyUsageHint = Localized(
-        en: "Use app.key in your programs and admin.key for administration:",
-        zh: "app.key 给业务程序用，admin.key 用于运维："
+        en: "Use app.key to try things out, and admin.key for administration:",
+        zh: "app.key 供试用，admin.key 用于运维："
+    )
+
+    package static let howToAddClient = Localized(
+        en: "Give each program its own key for one app, so that it keeps working when you add more apps:",
+        zh: "请给每个业务程序单独生成密钥，并且只授权一个应用，这样以后添加应用时不会影响它："
     )
 
     package static func howToAddNode(copying directory: String) -> Localized {

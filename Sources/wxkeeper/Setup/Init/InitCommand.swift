@@ -69,7 +69,7 @@ struct InitCommand: AsyncParsableCommand {
                 try await app.save(for: configuration)
                 try target.chownStateToServiceUser(configuration.node.state)
             }
-            try Terminal.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
+            try Terminal.print(nextSteps(for: configuration, app: app, in: target, files: files.keys.sorted()))
         } catch {
             // Clean up, so that leftover files don't make the next attempt fail.
             target.removeCreatedFiles()
@@ -108,7 +108,12 @@ struct InitCommand: AsyncParsableCommand {
         }
     }
 
-    private func nextSteps(for configuration: Configuration, in target: NodeDirectory, files: [String]) -> String {
+    private func nextSteps(
+        for configuration: Configuration,
+        app: FirstApp?,
+        in target: NodeDirectory,
+        files: [String]
+    ) -> String {
         let quotedDirectory = directory.shellQuoted
         let quotedFile = target.configurationFile.shellQuoted
         let url = configuration.node.localURL.text.shellQuoted
@@ -124,12 +129,15 @@ struct InitCommand: AsyncParsableCommand {
 
         if let join {
             paragraphs.append(InitPhrase.deleteCopy(join).translated)
-        } else {
+        } else if let app {
             let readToken = "\(program) token --url \(url) --key-file \(quotedDirectory)/\(NodeDirectory.appKeyName)"
-            let showStatus =
-                "\(program) status --url \(url) --key-file \(quotedDirectory)/\(NodeDirectory.adminKeyName)"
+            let asAdmin = "--url \(url) --key-file \(quotedDirectory)/\(NodeDirectory.adminKeyName)"
+            let showStatus = "\(program) status \(asAdmin)"
+            let addClient = "\(program) client add my-program --apps \(app.id) --role token \(asAdmin)"
             paragraphs.append(InitPhrase.keyUsageHint.translated)
             paragraphs.append(indented(readToken, showStatus))
+            paragraphs.append(InitPhrase.howToAddClient.translated)
+            paragraphs.append(indented(addClient))
             paragraphs.append(InitPhrase.appStored(in: configuration.node.state).translated)
 
             if configuration.cluster != nil {

@@ -12,7 +12,7 @@ import WeChatSimulator
             #expect(try await machine.run("\(initialize) 'my node'").terminationStatus == .exited(64))
 
             let commands = printed.matches(of: /\n  (?<command>wxkeeper .*)/).map { String($0.command) }
-            #expect(commands.count == 4)
+            #expect(commands.count == 5)
             for command in commands {
                 if command.contains("serve") {
                     try await machine.serve(command)
