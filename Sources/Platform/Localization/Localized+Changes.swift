@@ -3,6 +3,12 @@ extension Localized {
     /// These options replace a list, so an operator who passed only the missing value would lose the others.
     private static let listOptions: Set = ["--apps", "--calls", "--can", "--from", "--js-domains", "--tickets"]
 
+    /// Says how to extend `node.subscriber-networks` without blocking the subscribers that rely on its default.
+    package static let keepPrivateRanges = Localized(
+        en: "if there is no list yet, include the default private ranges too",
+        zh: "首次配置该项时，默认的内网网段也要写上"
+    )
+
     /// Says how to change a client.
     ///
     /// `option` is for `wxkeeper client set`, such as `--can`.

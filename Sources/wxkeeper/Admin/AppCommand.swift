@@ -81,8 +81,8 @@ struct AppCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
             abstract: Localized(
-                en: "Update an app's settings. Anything you don't specify is left unchanged.",
-                zh: "修改应用配置；未指定的配置保持不变。"
+                en: "Update an app's settings. Only what you specify changes, and a list is replaced as a whole.",
+                zh: "修改应用配置；未指定的配置保持不变，指定的列表会整体替换。"
             ).translated
         )
 

@@ -77,8 +77,8 @@ struct ClientCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
             abstract: Localized(
-                en: "Update a client's permissions. Anything you don't specify is left unchanged.",
-                zh: "修改客户端的权限；密钥和未指定的配置保持不变。"
+                en: "Update a client's permissions. Only what you specify changes, and a list is replaced as a whole.",
+                zh: "修改客户端的权限；密钥和未指定的配置保持不变，指定的列表会整体替换。"
             ).translated
         )
 

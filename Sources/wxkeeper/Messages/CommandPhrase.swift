@@ -70,7 +70,7 @@ package enum CommandPhrase {
 
                 \(key.reveal())
 
-                Add this under `clients:` on every node, then reload:
+                Add this under `clients:` on every node. Read the warnings from `wxkeeper check` before you reload:
 
                 \(verbatim: entry)
                 """,
@@ -79,7 +79,7 @@ package enum CommandPhrase {
 
                 \(key.reveal())
 
-                把下面几行加到每个节点的 `clients:` 下，再重新加载配置：
+                把下面几行加到每个节点的 `clients:` 下，处理完 `wxkeeper check` 的警告后再重新加载：
 
                 \(verbatim: entry)
                 """

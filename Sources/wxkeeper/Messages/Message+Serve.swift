@@ -100,7 +100,10 @@ extension Message {
                 en: "subscriber \(subscriber) gets no events, because its URL is outside node.subscriber-networks",
                 zh: "订阅方 \(subscriber) 收不到事件：它的 URL 不在 node.subscriber-networks 范围内"
             ),
-            advice: Localized(en: "add its address, or remove the subscriber", zh: "请加上它的地址，或删除该订阅方")
+            advice: Localized(
+                en: "add its address (\(Localized.keepPrivateRanges)), or remove the subscriber",
+                zh: "请加上它的地址（\(Localized.keepPrivateRanges)），或删除该订阅方"
+            )
         )
     }
 

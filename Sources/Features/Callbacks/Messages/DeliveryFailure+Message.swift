@@ -78,18 +78,24 @@ extension DeliveryFailure {
         case .blocked:
             Localized(
                 en: """
-                    add its address to node.subscriber-networks and reload, or remove the subscriber with \
-                    `wxkeeper app unsubscribe`
+                    add its address to node.subscriber-networks (\(Localized.keepPrivateRanges)) and reload, or \
+                    remove the subscriber with `wxkeeper app unsubscribe`
                     """,
-                zh: "请把该地址加入 node.subscriber-networks 后重新加载，或用 `wxkeeper app unsubscribe` 删除该订阅方"
+                zh: """
+                    请把该地址加入 node.subscriber-networks（\(Localized.keepPrivateRanges)）后重新加载，\
+                    或用 `wxkeeper app unsubscribe` 删除该订阅方
+                    """
             )
         case .hostBlocked:
             Localized(
                 en: """
-                    if that address is right, add it to node.subscriber-networks and reload; otherwise correct the \
-                    DNS record or the subscriber's url
+                    if that address is right, add it to node.subscriber-networks (\(Localized.keepPrivateRanges)) \
+                    and reload; otherwise correct the DNS record or the subscriber's url
                     """,
-                zh: "如果地址无误，请把它加入 node.subscriber-networks 后重新加载；否则请修正 DNS 记录或订阅方的 url"
+                zh: """
+                    如果地址无误，请把它加入 node.subscriber-networks（\(Localized.keepPrivateRanges)）后重新加载；\
+                    否则请修正 DNS 记录或订阅方的 url
+                    """
             )
         case .status(400), .status(401), .status(403):
             Localized(

@@ -43,9 +43,9 @@ extension Message {
                 zh: "客户端 \(client) 没有订阅 \(app) 的回调"
             ),
             advice: Localized(
-                en: "add { id: \(client), client: \(client) } to the app's callback.subscribers",
-                zh: "请在该应用的 callback.subscribers 里加上 { id: \(client), client: \(client) }"
-            ) + .howToChange(with: "app subscribe \(app) \(client) --client \(client)")
+                en: "add { id: NEW-NAME, client: \(client) } to the app's callback.subscribers",
+                zh: "请在该应用的 callback.subscribers 里加上 { id: NEW-NAME, client: \(client) }"
+            ) + .howToChange(with: "app subscribe \(app) NEW-NAME --client \(client)")
         )
     }
 

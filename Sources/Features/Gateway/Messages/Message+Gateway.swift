@@ -31,11 +31,11 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    point the program's token URL at wxkeeper too, use a client key as its secret, grant that client \
-                    the call permission, and clear the program's token cache
+                    \(addGatewayClient), use that key as its secret, point its token URL at wxkeeper too, and clear \
+                    its token cache
                     """,
                 zh: """
-                    请把程序获取 token 的地址也改成 wxkeeper，secret 填客户端密钥，给该客户端加上 call 权限，\
+                    \(addGatewayClient)，secret 填新密钥，获取 token 的地址也改成 wxkeeper，\
                     再清空程序的 token 缓存
                     """
             )
@@ -81,6 +81,12 @@ extension Message {
 
     // MARK: Permissions
 
+    /// Granting `call` to an existing client would give its drop-in programs passes, which WeChat rejects.
+    static let addGatewayClient = Localized(
+        en: "give this program a separate client (`wxkeeper client add NAME --apps APPID --role gateway`)",
+        zh: "请给该程序单独建一个客户端（`wxkeeper client add NAME --apps APPID --role gateway`）"
+    )
+
     package static func mayNotCall(client: String) -> Message {
         Message(
             code: "gateway.permission-missing",
@@ -89,8 +95,7 @@ extension Message {
                 en: "client \(client) is not allowed to call WeChat through wxkeeper",
                 zh: "客户端 \(client) 无权通过 wxkeeper 调用微信接口"
             ),
-            advice: Localized(en: "add call to the client's permissions (can)", zh: "请在它的 can 中加上 call")
-                + .howToChange(client: client, option: "--can")
+            advice: addGatewayClient
         )
     }
 
@@ -141,8 +146,8 @@ extension Message {
                 zh: "这个路径会返回凭证，而客户端 \(client) 的 calls 里没有单独列出它"
             ),
             advice: Localized(
-                en: "add the full path to that list, because a prefix is not enough",
-                zh: "请把完整路径加入 calls，只写前缀不够"
+                en: "add the full path to that list. If there is no list yet, add / too, to keep all other paths",
+                zh: "请把完整路径加入 calls；原来没有配置 calls 的，还要加上 /，否则其他路径都会被拒绝"
             ) + .howToChange(client: client, option: "--calls"),
             quote: path
         )

@@ -27,11 +27,8 @@ extension Message {
                 zh: "客户端 \(client) 指定的是企业微信应用，不能通过 /sns/ 登录"
             ),
             advice: Localized(
-                en: """
-                    grant the client the call permission, and use /cgi-bin/auth/getuserinfo or \
-                    /cgi-bin/miniprogram/jscode2session
-                    """,
-                zh: "请给它加上 call 权限，改用 /cgi-bin/auth/getuserinfo 或 /cgi-bin/miniprogram/jscode2session"
+                en: "\(addGatewayClient), and use /cgi-bin/auth/getuserinfo or /cgi-bin/miniprogram/jscode2session",
+                zh: "\(addGatewayClient)，改用 /cgi-bin/auth/getuserinfo 或 /cgi-bin/miniprogram/jscode2session"
             )
         )
     }
@@ -64,13 +61,13 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    follow the redirect; to have wxkeeper forward these calls instead, give a client the \(permission) \
-                    permission, add this address to its "from" list, and list any load balancer in \
+                    follow the redirect; to have wxkeeper forward these calls instead, add a separate client with the \
+                    \(permission) permission and this address in its "from" list, and list any load balancer in \
                     node.trusted-proxies. A request that passes through two proxies may still be redirected (see \
                     docs/reference/gateway.md#login)
                     """,
                 zh: """
-                    请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 \(permission) 权限并把该地址加入它的 from，\
+                    请跟随重定向；如需由 wxkeeper 转发，请单独建一个有 \(permission) 权限的客户端，from 填该地址，\
                     负载均衡要加入 node.trusted-proxies。经过两层代理的请求仍可能被重定向，详见 docs/zh/reference/gateway.md
                     """
             )

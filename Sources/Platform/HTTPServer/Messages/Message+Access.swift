@@ -76,11 +76,20 @@ extension Message {
 
     package static func permissionMissing(client: String, permission: Client.Permission) -> Message {
         let advice =
-            if permission == .admin || permission == .operate {
+            switch permission {
+            case .admin, .operate:
                 Localized(en: "use an admin's key, such as admin.key", zh: "请改用管理员密钥，如 admin.key")
-            } else {
-                Localized(en: "add it to the client's \"can\" list", zh: "请把它加入该客户端的 can")
-                    + .howToChange(client: client, option: "--can")
+            case .observe:
+                // With `observe`, this client's programs could no longer use Basic authentication at the gateway.
+                Localized(
+                    en: "use an admin's key, or a separate client (`wxkeeper client add NAME --role monitor`)",
+                    zh: "请改用管理员密钥，或单独建一个客户端（`wxkeeper client add NAME --role monitor`）"
+                )
+            default:
+                Localized(
+                    en: "add it to the client's \"can\" list. If there is no list yet, add read and refresh too",
+                    zh: "请把它加入该客户端的 can；原来没有配置 can 的，还要加上 read 和 refresh"
+                ) + .howToChange(client: client, option: "--can")
             }
         return Message(
             code: "permission-missing",
@@ -136,9 +145,12 @@ extension Message {
                 zh: "客户端 \(client) 无权访问该应用"
             ),
             advice: Localized(
-                en: "check the appid, or add it to the client's \"apps\" list",
-                zh: "请检查 appid，或把它加入该客户端的 apps"
-            ) + .howToChange(client: client, option: "--apps")
+                en: """
+                    check the appid, or add a separate client for that app, with the same permissions \
+                    (`wxkeeper client add NAME --apps APPID --can …`)
+                    """,
+                zh: "请检查 appid，或为该应用单独建一个权限相同的客户端（`wxkeeper client add NAME --apps APPID --can …`）"
+            )
         )
     }
 
@@ -157,8 +169,8 @@ extension Message {
         severity: .info,
         summary: Localized(en: "no such app is configured", zh: "没有配置该应用"),
         advice: Localized(
-            en: "check the appid or corpid, or add the app with `wxkeeper app add`",
-            zh: "请检查 appid 或 corpid，或用 `wxkeeper app add` 添加该应用"
+            en: "check the appid or corpid, or read docs/reference/admin.md#apps and then run `wxkeeper app add`",
+            zh: "请检查 appid 或 corpid；如需添加该应用，请先阅读 docs/zh/reference/admin.md#应用，再执行 `wxkeeper app add`"
         )
     )
 

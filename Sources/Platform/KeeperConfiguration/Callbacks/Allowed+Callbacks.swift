@@ -16,11 +16,11 @@ extension Allowed {
     package static let addressInSubscriberNetworks = Allowed(
         en: """
             a URL whose host is in node.subscriber-networks or WXKEEPER_SUBSCRIBER_NETWORKS. Loopback and \
-            link-local addresses must be listed there explicitly
+            link-local addresses must be listed there explicitly (\(Localized.keepPrivateRanges))
             """,
         zh: """
             主机地址在 node.subscriber-networks（或 WXKEEPER_SUBSCRIBER_NETWORKS）范围内的 URL。\
-            本机和链路本地地址必须单独列出
+            本机和链路本地地址必须单独列出（\(Localized.keepPrivateRanges)）
             """
     )
 

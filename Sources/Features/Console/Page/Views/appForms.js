@@ -27,8 +27,8 @@ export function showAddApp() {
     const app = await addEntry(adminPath("apps", appid, isForced), "appid", appSettings(values));
     location.hash = href("apps", appid);
     showOutcome(t(`Added ${appLabel(app)}`, `已添加 ${appLabel(app)}`), t(
-      "Clients with access to all apps can use it now. To grant other clients access, go to Clients.",
-      "可访问全部应用的客户端现在就能使用；其他客户端请到“客户端”页面授权。",
+      "To use it, go to Clients and add a separate client for this app.",
+      "请到“客户端”页面，为该应用单独添加一个客户端。",
     ), app);
   }
   const defaults = { kind: "official-account", api: "stable" };
