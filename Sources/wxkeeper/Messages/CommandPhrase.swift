@@ -70,7 +70,8 @@ package enum CommandPhrase {
 
                 \(key.reveal())
 
-                Add this under `clients:` on every node. Read the warnings from `wxkeeper check` before you reload:
+                Add this under `clients:` on every node. Run `wxkeeper check --config FILE` with the node's variables, \
+                fix any warnings, then reload:
 
                 \(verbatim: entry)
                 """,
@@ -79,7 +80,8 @@ package enum CommandPhrase {
 
                 \(key.reveal())
 
-                把下面几行加到每个节点的 `clients:` 下，处理完 `wxkeeper check` 的警告后再重新加载：
+                把下面几行加到每个节点的 `clients:` 下，带上节点的环境变量执行 `wxkeeper check --config FILE`，\
+                处理完警告再重新加载：
 
                 \(verbatim: entry)
                 """

@@ -35,7 +35,9 @@ extension Message {
     // MARK: For subscribers and operators
 
     package static func notSubscribed(client: String, to app: AppID) -> Message {
-        Message(
+        // A URL subscriber may already have the client's name, and `app subscribe` would replace it.
+        let name = "\(client)-pull"
+        return Message(
             code: "not-subscribed",
             severity: .info,
             summary: Localized(
@@ -43,9 +45,9 @@ extension Message {
                 zh: "客户端 \(client) 没有订阅 \(app) 的回调"
             ),
             advice: Localized(
-                en: "add { id: NEW-NAME, client: \(client) } to the app's callback.subscribers",
-                zh: "请在该应用的 callback.subscribers 里加上 { id: NEW-NAME, client: \(client) }"
-            ) + .howToChange(with: "app subscribe \(app) NEW-NAME --client \(client)")
+                en: "add { id: \(name), client: \(client) } to the app's callback.subscribers",
+                zh: "请在该应用的 callback.subscribers 里加上 { id: \(name), client: \(client) }"
+            ) + .howToChange(with: "app subscribe \(app) \(name) --client \(client)")
         )
     }
 

@@ -82,13 +82,13 @@ extension Message {
             case .observe:
                 // With `observe`, this client's programs could no longer use Basic authentication at the gateway.
                 Localized(
-                    en: "use an admin's key, or a separate client (`wxkeeper client add NAME --role monitor`)",
-                    zh: "请改用管理员密钥，或单独建一个客户端（`wxkeeper client add NAME --role monitor`）"
+                    en: "use a separate client (`wxkeeper client add NAME --role monitor`), or your own admin key",
+                    zh: "请单独建一个客户端（`wxkeeper client add NAME --role monitor`）；手动操作时也可以用管理员密钥"
                 )
             default:
                 Localized(
-                    en: "add it to the client's \"can\" list. If there is no list yet, add read and refresh too",
-                    zh: "请把它加入该客户端的 can；原来没有配置 can 的，还要加上 read 和 refresh"
+                    en: "add it to the client's \"can\" list, keeping those that `wxkeeper client list` shows",
+                    zh: "请把它加入该客户端的 can，并保留 `wxkeeper client list` 显示的现有权限"
                 ) + .howToChange(client: client, option: "--can")
             }
         return Message(
