@@ -54,7 +54,7 @@ paths:
     post:
       operationId: refreshToken
       summary: Report a token that WeChat rejected and get a valid one
-      description: Reports of the same token share one request to WeChat. The response can take 10 seconds.
+      description: Reports of the same token share one request to WeChat. Allow 20 seconds for the response.
       tags: [credentials]
       requestBody:
         required: true
@@ -858,7 +858,10 @@ components:
     basic: { type: http, scheme: basic, description: A client ID and key. }
   parameters:
     appid:
-      { name: appid, in: query, description: Optional if the key has one app., schema: { $ref: "#/components/schemas/AppID" } }
+      name: appid
+      in: query
+      description: Always send it. It is optional only while the key has one app.
+      schema: { $ref: "#/components/schemas/AppID" }
     type: { name: type, in: query, required: true, schema: { type: string, enum: [jsapi, wx_card, agent_config] } }
     access_token: { name: access_token, in: query, required: true, description: A token or pass., schema: { type: string } }
     force:

@@ -1,11 +1,11 @@
 /// Advice that follows the name of a setting, and works wherever the app or client is defined.
 extension Localized {
     /// These options replace a list, so an operator who passed only the missing value would lose the others.
-    private static let listOptions: Set = ["--apps", "--calls", "--can", "--from", "--js-domains", "--tickets"]
+    private static let listOptions: Set = ["--calls", "--can", "--from", "--js-domains", "--tickets"]
 
     /// Says how to extend `node.subscriber-networks` without blocking the subscribers that rely on its default.
     package static let keepPrivateRanges = Localized(
-        en: "if there is no list yet, include the default private ranges too",
+        en: "if the setting is new, include the default private ranges too",
         zh: "首次配置该项时，默认的内网网段也要写上"
     )
 

@@ -70,8 +70,8 @@ package enum CommandPhrase {
 
                 \(key.reveal())
 
-                Add this under `clients:` on every node. Run `wxkeeper check --config FILE` with the node's variables, \
-                fix any warnings, then reload:
+                Add this under `clients:` on every node. Run `wxkeeper check --config FILE` with the node's \
+                environment variables, fix any warnings, then reload:
 
                 \(verbatim: entry)
                 """,

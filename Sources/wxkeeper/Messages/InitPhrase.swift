@@ -165,7 +165,7 @@ package enum InitPhrase {
 
     package static let keyUsageHint = Localized(
         en: "Use app.key to try things out, and admin.key for administration:",
-        zh: "app.key 供试用，admin.key 用于运维："
+        zh: "app.key 用于调试，admin.key 用于运维："
     )
 
     package static let howToAddClient = Localized(

@@ -66,7 +66,7 @@ extension Message {
             ),
             advice: Localized(
                 en: "if you replaced it on purpose, delete the key file; otherwise list it under clients (\(settings))",
-                zh: "如果是有意换掉的，请删除该密钥文件；否则请把它加入 clients（\(settings)）"
+                zh: "如果已主动更换该密钥，请删除这个密钥文件；否则请把它加入 clients（\(settings)）"
             )
         )
     }
@@ -101,7 +101,7 @@ extension Message {
                 zh: "订阅方 \(subscriber) 收不到事件：它的 URL 不在 node.subscriber-networks 范围内"
             ),
             advice: Localized(
-                en: "add its address (\(Localized.keepPrivateRanges)), or remove the subscriber",
+                en: "add its address to that list (\(Localized.keepPrivateRanges)), or remove the subscriber",
                 zh: "请加上它的地址（\(Localized.keepPrivateRanges)），或删除该订阅方"
             )
         )

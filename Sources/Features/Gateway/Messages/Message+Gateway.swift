@@ -31,7 +31,7 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    \(addGatewayClient), use that key as its secret, point its token URL at wxkeeper too, and clear \
+                    \(addGatewayClient), use the new key as its secret, point its token URL at wxkeeper too, and clear \
                     its token cache
                     """,
                 zh: """
@@ -146,8 +146,8 @@ extension Message {
                 zh: "这个路径会返回凭证，而客户端 \(client) 的 calls 里没有单独列出它"
             ),
             advice: Localized(
-                en: "add the full path to that list. If there is no list yet, add / too, to keep all other paths",
-                zh: "请把完整路径加入 calls；原来没有配置 calls 的，还要加上 /，否则其他路径都会被拒绝"
+                en: "add the full path to that list. If there is no list yet, include \"/\" to keep the other paths",
+                zh: "请把完整路径加入 calls；原来没有配置 calls 的，还要加上“/”，否则其他路径都会被拒绝"
             ) + .howToChange(client: client, option: "--calls"),
             quote: path
         )

@@ -87,7 +87,7 @@ extension Message {
                 )
             default:
                 Localized(
-                    en: "add it to the client's \"can\" list, keeping those that `wxkeeper client list` shows",
+                    en: "add it to the client's \"can\" list, keeping the permissions in `wxkeeper client list`",
                     zh: "请把它加入该客户端的 can，并保留 `wxkeeper client list` 显示的现有权限"
                 ) + .howToChange(client: client, option: "--can")
             }

@@ -27,8 +27,8 @@ export function showAddApp() {
     const app = await addEntry(adminPath("apps", appid, isForced), "appid", appSettings(values));
     location.hash = href("apps", appid);
     showOutcome(t(`Added ${appLabel(app)}`, `已添加 ${appLabel(app)}`), t(
-      "Add a separate client for it under Clients. Programs with a key for all apps must name their app.",
-      "请到“客户端”页面，为该应用单独添加一个客户端。密钥可访问全部应用的程序，请求时必须指定应用。",
+      "Go to Clients to add a separate client for this app. Requests that use a key for all apps must name their app.",
+      "请到“客户端”页面，为该应用单独添加一个客户端。如果程序的密钥可访问全部应用，请求时必须指定应用。",
     ), app);
   }
   const defaults = { kind: "official-account", api: "stable" };
