@@ -346,7 +346,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Subscribers that get no events because of node.subscriber-networks: {{ $value }}'
-          description: Allow their addresses and reload, or remove them.
+          description: Add their addresses (keep the other subscribers' ranges) and reload, or remove them.
           runbook: docs/reference/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperEventsWaiting
