@@ -70,12 +70,14 @@ package final class Gateway: Sendable {
 
     /// Forwards a request to WeChat or rejects it, and returns nil if the request is not meant for WeChat.
     ///
-    /// Rejections look like WeChat's own errors, with HTTP 200 and an errcode. The exception is a call that may have
-    /// reached WeChat but got no response. It gets HTTP 504 and never errcode -1, which would make SDKs retry it.
+    /// Rejections look like WeChat's own errors, with HTTP 200 and an errcode, except in two cases:
+    /// - A call that may have reached WeChat but got no response gets HTTP 504. It never gets errcode -1, which would
+    ///   make SDKs retry it.
+    /// - An alert that was not sent gets HTTP 503: see `needs503ToRetry`.
     package func respond(to request: Request, query: RequestParameters, from requester: Requester) async -> Response? {
         let start = ContinuousClock.now
         let path = WeChatPath(request.uri.path)
-        let response: Response
+        var response: Response
         var isRejected = false
         do {
             guard let relayed = try await dispatch(request, to: path, query: query, from: requester) else { return nil }
@@ -92,6 +94,9 @@ package final class Gateway: Sendable {
             requester.attribution.update { $0.setFailure(failure, query: query, from: requester) }
             isRejected = cause.status.kind == .clientError
             response = Response(failure, to: request)
+            if Self.needs503ToRetry(request, to: path, after: failure) {
+                response.status = .serviceUnavailable
+            }
         }
 
         requester.attribution.update { record in
@@ -143,6 +148,17 @@ package final class Gateway: Sendable {
             let client = (try? authenticator.caller(of: request, to: path, query: query, from: requester))?.client.id
             throw APIError(.forbidden, reason.message(path: path.pattern ?? "", client: client), client: client)
         }
+    }
+
+    /// Whether the call is an unsent alert that must get HTTP 503, so that its sender retries.
+    ///
+    /// Given errcode -1 with HTTP 200, Alertmanager 0.25 counts the alert as sent, and 0.28 gives up until its next
+    /// interval. WxJava, which uses Apache HttpClient, is the opposite: it retries -1 only with HTTP 200. Other paths
+    /// keep HTTP 200, because after an HTTP error some SDKs hide our message, or print a URL with the client key.
+    private static func needs503ToRetry(_ request: Request, to path: WeChatPath, after failure: APIError) -> Bool {
+        let isUnsent = failure.errcode == -1
+        let mayBeWxJava = request.headers[.userAgent]?.utf8.starts(with: "Apache-HttpClient/".utf8) == true
+        return isUnsent && path.carriesAlerts && !mayBeWxJava
     }
 
     /// Whether to log a forbidden call individually.

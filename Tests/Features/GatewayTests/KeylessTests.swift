@@ -147,6 +147,7 @@ import WeChatSimulator
             }
             try await eventually("the calls arrive") { wechat.calls.count == hanging.count }
             #expect(try await node.get(userInfo).errcode == -1)
+            #expect(try await node.post(robot, hello).status == 503)
 
             let login = "/sns/jscode2session?appid=wx1&secret=bot-key&grant_type=authorization_code&js_code="
             #expect(try await node.get(login + wechat.issueCode(for: "wx1"))["openid"] == "user")

@@ -86,6 +86,8 @@ struct WeChatPath {
 
     /// The lowercase prefixes of paths that return a file, which may be user-supplied.
     private static let downloads = ["/cgi-bin/media/get", "/cgi-bin/material/get_material"]
+    /// The paths that send WeCom application and group robot messages, with a trailing slash as in `folded`.
+    private static let alertPaths = ["/cgi-bin/message/send/", "/cgi-bin/webhook/send/"]
     private static let wellKnownPrefixes = [
         "/cgi-bin/", "/wxa/", "/wxaapi/", "/card/", "/channels/", "/customservice/", "/cv/", "/datacube/", "/tcb/",
     ]
@@ -138,6 +140,9 @@ struct WeChatPath {
 
     /// Whether the response may be a user-supplied file, regardless of its headers.
     var isDownload: Bool { Self.downloads.contains { folded.starts(with: $0.utf8) } }
+
+    /// Whether monitoring systems send their alerts to this path.
+    var carriesAlerts: Bool { Self.alertPaths.contains { folded.elementsEqual($0.utf8) } }
 
     /// Whether the path is in one of the main sections of WeChat's API, which has many smaller ones too.
     var isWellKnown: Bool { Self.wellKnownPrefixes.contains(where: hasPrefix) }
