@@ -832,7 +832,9 @@ paths:
     put:
       operationId: putApp
       summary: Add an app, or update the settings given in the body
-      description: A new secret is first verified with WeChat, using a call that does not replace the token.
+      description: |
+        A secret in the request is first verified with WeChat, using a call that does not replace the token. If
+        the secret is unchanged, the request succeeds even when it cannot be verified.
       tags: [administration]
       parameters: [$ref: "#/components/parameters/force"]
       requestBody:

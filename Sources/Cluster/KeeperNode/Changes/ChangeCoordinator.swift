@@ -16,7 +16,7 @@ package struct ChangeReceipt: Sendable {
     package var withOtherKeys: [NodeName] = []
 }
 
-/// Applies a change to the cluster: tests a new secret, commits, records the author, and waits for the other nodes.
+/// Applies a change to the cluster: tests its secret, commits, records the author, and waits for the other nodes.
 struct ChangeCoordinator: Sendable {
     private enum Confirmation {
         case confirmed, pending, hasOtherKey
@@ -37,8 +37,8 @@ struct ChangeCoordinator: Sendable {
     let clock: NodeClock
 
     func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
-        if case .putApp = request.action {
-            try await verifyNewSecret(in: request)
+        if case .putApp(_, let patch) = request.action {
+            try await verifySecret(for: request, isSupplied: patch.members["secret"] != nil)
         }
 
         do {
@@ -60,25 +60,29 @@ struct ChangeCoordinator: Sendable {
         inbox.post(.operatorRequest(HistoryEntry(event, client: author, app: change.app.map { CredentialID($0) })))
     }
 
-    /// Tests a new or changed secret against WeChat.
+    /// Tests the app's secret against WeChat if the request supplies one, changes the corpid, or enables tokens.
     ///
-    /// A mistyped secret would stop the app's renewals, and that might go unnoticed until its token expires.
-    private func verifyNewSecret(in request: ChangeRequest) async throws(ChangeRejection) {
+    /// A wrong secret would stop the app's renewals, and that might go unnoticed until its token expires.
+    /// Even an unchanged secret can be wrong, because it may have been reset at WeChat.
+    private func verifySecret(for request: ChangeRequest, isSupplied: Bool) async throws(ChangeRejection) {
         guard let app = try await registrar.preview(request).app else { return }
         let previous = registrar.state.directory.app(id: app.id.rawValue)
         let hasSameSecret = app.secret == previous?.secret && app.corporation == previous?.corporation
         let gainsToken = app.hasToken && previous?.hasToken == false
-        if hasSameSecret, !gainsToken { return }
+        let isUnchanged = hasSameSecret && !gainsToken
+        if isUnchanged, !isSupplied { return }
 
+        // A script that repeats its request must still succeed while WeChat is unreachable.
+        let maySaveUnverified = isUnchanged || request.isForced
         switch await weChat.verifySecret(of: app, before: .now + weChatTimeout) {
         case .accepted, .noObjection:
             return
         case .rejected(let failure):
             throw .secretRejected(failure)
         case .unverifiable(let failure):
-            guard request.isForced else { throw .secretUnverifiable(failure) }
+            guard maySaveUnverified else { throw .secretUnverifiable(failure) }
         case .inconclusive(let failure):
-            guard request.isForced else { throw .secretUnchecked(failure) }
+            guard maySaveUnverified else { throw .secretUnchecked(failure) }
         }
     }
 

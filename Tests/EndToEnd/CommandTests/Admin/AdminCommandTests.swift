@@ -186,6 +186,24 @@ import WeChatSimulator
         }
     }
 
+    @Test func `entering the stored secret again fails only if WeChat rejects it`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            machine.wechat.put(SimulatedApp(id: "wxnew", secret: appSecret))
+            try await machine.run("echo \(appSecret) | wxkeeper app add wxnew --api classic").checked()
+            let setSecret = "echo \(appSecret) | wxkeeper app set-secret wxnew"
+            try await machine.run(setSecret).checked()
+
+            machine.wechat.put(SimulatedApp(id: "wxnew", secret: "the-secret-after-a-reset"))
+            #expect(try await machine.run(setSecret).errors.contains("40125"))
+            try await machine.run("wxkeeper app set wxnew --name Blog").checked()
+
+            machine.wechat.arm(SimulatedFault(.resetBefore, app: "wxnew"))
+            try await machine.run(setSecret).checked()
+        }
+    }
+
     @Test func `a secret that WeChat cannot verify is saved only with force`() async throws {
         try await Machine.with { machine in
             try machine.configure()
