@@ -4,6 +4,10 @@ import CCurl
 extension EasyHandle {
     /// Servers and NATs typically drop idle connections after a minute, so we close them sooner.
     private static let maxIdleSeconds = 25
+    /// Connections older than this are not reused, so that even a busy client follows DNS changes.
+    ///
+    /// A transfer that is in progress is not interrupted.
+    private static let maxLifetimeSeconds = 60
     private static let systemCACacheSeconds = 300
     /// Short enough that a renewed CA file takes effect within a minute.
     private static let customCACacheSeconds = 30
@@ -45,6 +49,7 @@ extension EasyHandle {
         try set(CURLOPT_FRESH_CONNECT, to: !keepsConnection)
         try set(CURLOPT_FORBID_REUSE, to: !keepsConnection)
         try set(CURLOPT_MAXAGE_CONN, to: Self.maxIdleSeconds)
+        try set(CURLOPT_MAXLIFETIME_CONN, to: Self.maxLifetimeSeconds)
         try set(CURLOPT_HTTP_VERSION, to: CURL_HTTP_VERSION_1_1)
         try set(CURLOPT_PROTOCOLS_STR, to: request.url.isTLS ? "https" : "http")
 
