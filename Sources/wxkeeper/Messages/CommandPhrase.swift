@@ -70,8 +70,9 @@ package enum CommandPhrase {
 
                 \(key.reveal())
 
-                Add this under `clients:` on every node. Run `wxkeeper check --config FILE` with the node's \
-                environment variables, fix any warnings, then reload:
+                Add this under `clients:` on every node. Replace `apps: all` with `apps: [APPID]`, listing only \
+                the apps that the program uses. Run `wxkeeper check --config FILE` with the node's environment \
+                variables, fix any warnings, then reload:
 
                 \(verbatim: entry)
                 """,
@@ -80,8 +81,8 @@ package enum CommandPhrase {
 
                 \(key.reveal())
 
-                把下面几行加到每个节点的 `clients:` 下，带上节点的环境变量执行 `wxkeeper check --config FILE`，\
-                处理完警告再重新加载：
+                把下面几行加到每个节点的 `clients:` 下，并把 `apps: all` 改成 `apps: [APPID]`，只填该程序用到的应用。\
+                然后带上节点的环境变量执行 `wxkeeper check --config FILE`，处理完警告再重新加载：
 
                 \(verbatim: entry)
                 """

@@ -54,8 +54,8 @@ extension Message {
     static func defaultKeyUnused(_ holder: DefaultKey.Holder, path: String) -> Message {
         let settings =
             switch holder {
-            case .programs: "key: { file: … }, apps: all, can: [read, refresh, login]"
-            case .admin: "key: { file: … }, can: [admin]"
+            case .programs: "id: default, key: { file: … }, apps: all, can: [read, refresh, login]"
+            case .admin: "id: admin, key: { file: … }, can: [admin]"
             }
         return Message(
             code: "default-key-unused",
