@@ -475,7 +475,10 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(name: "CommandTests", dependencies: ["TestSupport", "WeChatSimulator"]),
         .testTarget(
             name: "ClusterTests",
-            dependencies: ["Basics", "CurlClient", "KeeperCore", "Storage", "TestSupport", "WeChatSimulator"]
+            dependencies: [
+                "Basics", "ClusterLab", "CurlClient", "Drills", "KeeperCore", "Storage", "TestSupport",
+                "WeChatSimulator",
+            ]
         ),
         .testTarget(
             name: "SDKTests",

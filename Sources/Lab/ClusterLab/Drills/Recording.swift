@@ -71,11 +71,16 @@ package struct Recording: Sendable {
 
     /// The longest period during which callers kept getting the same dead token.
     package var deadTime: Duration {
-        let deadReadsByToken = Dictionary(grouping: reads.filter(\.isDead), by: \.tokenHash)
+        let readsByToken = Dictionary(grouping: reads, by: \.tokenHash)
         var longest = Duration.zero
-        for reads in deadReadsByToken.values {
-            guard let first = reads.first, let last = reads.last else { continue }
-            longest = max(longest, last.end - first.start)
+        for reads in readsByToken.values {
+            let deadReads = reads.filter(\.isDead)
+            guard let firstDead = deadReads.first, let lastDead = deadReads.last else { continue }
+            // The first dead read may have waited at a frozen node while the token was still valid.
+            let validReads = reads.prefix { !$0.isDead }
+            let lastSeenValid = validReads.last?.end ?? .zero
+            let start = max(firstDead.start, lastSeenValid)
+            longest = max(longest, lastDead.end - start)
         }
         return longest
     }
