@@ -121,6 +121,19 @@ extension StoreTests {
             }
         }
 
+        @Test func `the lab finds the master although the witness has lost track of it`() async throws {
+            try await withRedisCluster(replicas: 0) { cluster in
+                let slot = try await cluster.witness.run("CLUSTER", "KEYSLOT", "{test}")
+
+                // The witness forgets a deleted slot only until the next heartbeat from the slot's master.
+                try await cluster.witness.runChecked("CLUSTER DELSLOTS \(slot)")
+                #expect(try await cluster.master() === cluster.shards[0][0])
+
+                try await cluster.witness.runChecked("CLUSTER DELSLOTS 1")
+                #expect(try await cluster.beginMigration().target === cluster.shards[1][0])
+            }
+        }
+
         private func withRedisCluster(replicas: Int, _ body: (RedisCluster) async throws -> Void) async throws {
             try await Sandbox.with { sandbox in
                 try await body(RedisCluster(slotOf: "{test}", replicas: replicas, in: sandbox))

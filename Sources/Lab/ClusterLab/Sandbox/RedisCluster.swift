@@ -72,10 +72,7 @@ package struct RedisCluster: Sendable {
 
     /// Returns the server that the witness reports as the master of the slot.
     package func master() async throws -> RedisServer {
-        guard let master = try await master(of: slot, accordingTo: witness) else {
-            throw LabError("slot \(slot) has no master")
-        }
-        return master
+        try await reportedMaster(of: slot)
     }
 
     /// The other servers in a master's shard.
@@ -117,10 +114,8 @@ package struct RedisCluster: Sendable {
     package func beginMigration() async throws -> Migration {
         let source = try await master()
         // Slots 0 and 1 never move, so they identify the current masters of the first two shards.
-        let masters = [try await master(of: 0, accordingTo: witness), try await master(of: 1, accordingTo: witness)]
-        guard let target = masters.compactMap(\.self).first(where: { $0 !== source }) else {
-            throw LabError("the other shard has no master")
-        }
+        let isOnFirstShard = shards[0].contains { $0 === source }
+        let target = try await reportedMaster(of: isOnFirstShard ? 1 : 0)
         try await target.runChecked("CLUSTER SETSLOT \(slot) IMPORTING \(source.clusterID)")
         try await source.runChecked("CLUSTER SETSLOT \(slot) MIGRATING \(target.clusterID)")
         return Migration(source: source, target: target)
@@ -148,6 +143,18 @@ package struct RedisCluster: Sendable {
     }
 
     // MARK: Details
+
+    /// Waits until the witness reports a master for a slot.
+    ///
+    /// If the messages about a failover reach the witness out of order, it reports none until the next heartbeat.
+    private func reportedMaster(of slot: Int) async throws -> RedisServer {
+        var found: RedisServer?
+        try await eventually("slot \(slot) has a master", every: .milliseconds(200)) {
+            found = try await master(of: slot, accordingTo: witness)
+            return found != nil
+        }
+        return found!
+    }
 
     /// Finds the master of a slot that is not part of a range.
     private func master(of slot: Int, accordingTo server: RedisServer) async throws -> RedisServer? {
