@@ -69,6 +69,22 @@ import Testing
         #expect(finish().text(in: .english).hasSuffix("there is a leader."))
     }
 
+    @Test(arguments: [(RedisState.reachable, true, true), (.reachable, false, false), (.notConfigured, true, false)])
+    mutating func `only a passed drill in a cluster points to the live check`(
+        redis: RedisState,
+        passes: Bool,
+        pointsToCheck: Bool
+    ) {
+        status.redis = redis
+        recording = LiveRecording(startingWith: status)
+        read(.token(hash: 1, node: "a"))
+
+        let lines = finish(leader: passes ? "a" : nil).text(in: .english).split(separator: "\n")
+
+        let lineAboveVerdict = lines[lines.count - 2]
+        #expect(lineAboveVerdict.contains("wxkeeper check --live") == pointsToCheck)
+    }
+
     @Test mutating func `replacing an expired token is planned`() {
         status.apps[0].secondsLeft = 30
         recording = LiveRecording(startingWith: status)

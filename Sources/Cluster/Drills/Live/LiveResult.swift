@@ -1,4 +1,5 @@
 import Basics
+import KeeperCore
 package import Localization
 
 /// The verdict of a drill on the operator's own cluster.
@@ -25,6 +26,11 @@ package struct LiveResult: Sendable {
 
     /// Behind the supplied load balancers, a node that hangs delays a read by one second.
     private static let slowRead = Duration.seconds(3)
+    /// A cluster passes even if its followers could not fetch a token, for example because of WeChat's allow-list.
+    private static let weChatNotTested = Localized(
+        en: "The drill did not test WeChat. For that, run `wxkeeper check --live --config FILE` on each node.",
+        zh: "本次演练没有验证节点能否访问微信，请在每个节点上执行 `wxkeeper check --live --config FILE`。"
+    )
 
     private let name: String
     private let recording: LiveRecording
@@ -59,6 +65,9 @@ package struct LiveResult: Sendable {
         lines += recording.notes.map { $0.line(in: language) }
         lines += ["", table.heading, table.row(name, figures: figures, violations: violations), ""]
         lines += warnings.map { Localized(en: "Warning: \($0)", zh: "注意：\($0)").text(in: language) }
+        if hasPassed, recording.initialStatus.redis != .notConfigured {
+            lines.append(Self.weChatNotTested.text(in: language))
+        }
         lines.append(verdict.text(in: language))
         return lines.joined(separator: "\n")
     }
