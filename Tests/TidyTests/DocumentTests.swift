@@ -24,10 +24,16 @@ import Testing
         }
     }
 
+    /// A page and its translation link to each other, so only links that can be followed from the README count.
     @Test func `no page is orphaned`() throws {
-        let linked = try pages.flatMap(links)
-        let unlinked = Set(pages).subtracting(linked)
-        #expect(unlinked.isEmpty)
+        var unreached = Set(pages)
+        var pending = ["README.md"]
+        while let link = pending.popLast() {
+            let file = String(link.prefix { $0 != "#" })
+            guard let page = unreached.remove(file) else { continue }
+            pending += try links(on: page)
+        }
+        #expect(unreached.isEmpty)
     }
 
     /// The prose can differ, but the sequence of headings, code blocks and table rows must match.
