@@ -28,7 +28,7 @@ public sealed class Keeper
         this.appid = appid;
     }
 
-    /// <summary>The current token, cached for a minute, or up to two hours if wxkeeper is unreachable.</summary>
+    /// <summary>The current token, cached for a minute, or up to two hours on any error, even a revoked key.</summary>
     public async Task<string> TokenAsync()
     {
         var old = cached;

@@ -33,7 +33,7 @@ public final class Keeper {
     this.appid = appid;
   }
 
-  /** The current token, cached for a minute, or up to two hours if wxkeeper is unreachable. */
+  /** The current token, cached for a minute, or up to two hours on any error, even a revoked key. */
   public String token() {
     Cached old = cached;
     if (now() < old.askAgain) return old.token;

@@ -15,7 +15,7 @@ final class Keeper
         [$this->url, $this->key, $this->appid] = [$url, trim($key), $appid];
     }
 
-    /** The current token, cached in this object for a minute, or up to two hours if wxkeeper is unreachable. */
+    /** The current token, cached in this object for a minute, or up to two hours on any error, even a revoked key. */
     public function token(): string
     {
         if (time() < $this->askAgain) {

@@ -35,7 +35,7 @@ type cached struct {
 	askAgain, keepUntil time.Time
 }
 
-// Token returns the current token, cached for a minute, or up to two hours if wxkeeper is unreachable.
+// Token returns the current token, cached for a minute, or up to two hours on any error, even a revoked key.
 func (c *Client) Token(ctx context.Context) (string, error) {
 	old := c.cached.Load()
 	if old != nil && time.Now().Before(old.askAgain) {

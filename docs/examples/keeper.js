@@ -6,7 +6,7 @@ class Keeper {
 
   constructor (url, key, appid) { Object.assign(this, { url, key: key.trim(), appid }) }
 
-  /** The current token, cached for a minute, or up to two hours if wxkeeper is unreachable. */
+  /** The current token, cached for a minute, or up to two hours on any error, even a revoked key. */
   async token () {
     const old = this.#cached
     if (Date.now() < old.askAgain) return old.token

@@ -14,7 +14,7 @@ class Keeper:
         self._failed = (None, 0, None)  # the last failed report: token, when to try again, error
 
     def token(self):
-        """The current token, cached for a minute, or up to two hours if wxkeeper is unreachable."""
+        """The current token, cached for a minute, or up to two hours on any error, even a revoked key."""
         token, ask_again, keep_until = self._cached
         if time.monotonic() < ask_again:
             return token
