@@ -72,7 +72,8 @@ final class ReadResponder: Sendable {
             forwarded: read.request.forwarded
         )
         do throws(APIError) {
-            // A fast-path read has neither browser headers nor a body, so it cannot come from a web page.
+            // `admit` checks only client routes. There, a fast-path read has neither browser headers nor a body, so it
+            // cannot come from a web page.
             request.client = try gatekeeper.admit(
                 requester,
                 to: read.route,
