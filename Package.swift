@@ -335,7 +335,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         ),
     ],
 
-    // The tests of single modules, in the same folders. A few modules are tested only through others.
+    // Module tests, in the same folders. A few modules are tested only through others.
     "Tests/Libraries": [
         .testTarget(name: "BasicsTests", dependencies: ["Basics", "TestSupport"]),
         .testTarget(name: "CurlClientTests", dependencies: ["Basics", "CurlClient", "TestSupport", "WeChatSimulator"]),
