@@ -29,7 +29,7 @@ package struct LiveResult: Sendable {
     /// A cluster passes even if its followers could not fetch a token, for example because of WeChat's allow-list.
     private static let weChatNotTested = Localized(
         en: "The drill did not test WeChat. For that, run `wxkeeper check --live --config FILE` on each node.",
-        zh: "本次演练没有验证节点能否访问微信，请在每个节点上执行 `wxkeeper check --live --config FILE`。"
+        zh: "本次演练没有验证各节点能否从微信获取 token，请在每个节点上执行 `wxkeeper check --live --config FILE`。"
     )
 
     private let name: String
