@@ -92,6 +92,7 @@ networks:
   default:
     name: wxkeeper
     ipam: { config: [{ subnet: 10.213.0.0/24, gateway: 10.213.0.1, ip_range: 10.213.0.128/25 }] }
-  # Hides Redis from your programs: it has no password, and they may have a `redis` of their own.
+  # Hides Redis from your containers: it has no password, and they may have a `redis` of their own. Any account on the
+  # host can still reach it.
   storage:
     internal: true

@@ -11,7 +11,7 @@
 /// | `+Record` | What do we read from the store's record, and what do we write to it? |
 /// | `+Probe` | Is the token dead? |
 /// | `+Turn` | Should another node try? |
-/// | `+Peers` | What do we get from other nodes while the record is unusable? |
+/// | `+Peers` | What do we get from other nodes, for a forwarded report or while the record is unusable? |
 /// | `+Responses` | Which response do waiting callers get? |
 struct CredentialKeeper {
     /// What callers and other nodes are waiting for.

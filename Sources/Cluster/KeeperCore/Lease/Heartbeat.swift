@@ -3,7 +3,7 @@ package typealias Epoch = UInt64
 
 /// The part of the lease that keeps changing as long as its holder is alive.
 ///
-/// Only the holder has a heartbeat. Every node sends a `Tick`, and describes itself in a `Member`.
+/// Only the holder advances it. A node's own heartbeat is something else: the `Member` that it sends in every `Tick`.
 package struct Heartbeat: Equatable, Sendable {
     /// What the store reports if it has no lease at all.
     static let missing = Heartbeat(epoch: 0, beat: 0)
