@@ -133,9 +133,16 @@ package struct AdminController: Sendable {
         context.requester.connection.sendContinue()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
         if body.isEmpty { return .mapping([:]) }
-        guard let settings = try? JSON.decode(JSONValue.self, from: body), case .mapping = settings else {
+
+        let settings: JSONValue
+        do {
+            settings = try JSON.decode(JSONValue.self, from: body)
+        } catch let number as JSON.UnsupportedNumber {
+            throw APIError(.badRequest, .numberUnsupported(atByte: number.offset + 1))
+        } catch {
             throw APIError(.badRequest, .settingsRequired)
         }
+        guard case .mapping = settings else { throw APIError(.badRequest, .settingsRequired) }
         // Check the size again as it will be stored. Re-encoding can expand a value: 1e15 takes 18 bytes.
         guard JSON.encode(settings).count <= Self.maxBodyBytes else {
             throw APIError(.contentTooLarge, .bodyTooLarge(maxBytes: Self.maxBodyBytes))

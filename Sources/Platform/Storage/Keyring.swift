@@ -116,6 +116,6 @@ package struct Keyring: Sendable, CustomReflectable {
     /// Decrypts and decodes the output of `encryptJSON`, or returns nil if either step fails.
     package func decryptJSON<Value: Decodable>(_ text: String, context: String) -> Value? {
         guard let json = decrypt(base64: text, context: context) else { return nil }
-        return try? JSONDecoder().decode(Value.self, from: Data(json))
+        return try? JSON.decode(Value.self, from: json)
     }
 }

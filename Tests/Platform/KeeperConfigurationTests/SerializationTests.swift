@@ -160,6 +160,10 @@ import Testing
         #expect(try json(Self.apps[0]).patched(asApp: appid, with: patch).app(id: appid) == nil)
     }
 
+    @Test func `a large integer keeps all its digits`() throws {
+        #expect(try json("12345678901234567890123").string == "12345678901234567890123")
+    }
+
     private func subscriber(after edit: String) throws -> Subscriber {
         let patch = try json(#"{"callback": {"subscribers": [\#(edit)]}}"#)
         let settings = try json(Self.apps[0]).patched(asApp: appid, with: patch)

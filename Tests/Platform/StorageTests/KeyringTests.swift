@@ -29,6 +29,13 @@ import Testing
         #expect(both.reencrypted(base64: text, context: "c") == nil)
     }
 
+    @Test func `decrypted JSON cannot crash the decoder`() {
+        let json = "[1" + String(repeating: "0", count: 170) + "e-153]"
+        let numbers: [Int]? = new.decryptJSON(new.encryptToBase64(json.utf8, context: "c"), context: "c")
+
+        #expect(numbers == nil)
+    }
+
     @Test func `only the primary secret encrypts and signs`() {
         #expect(new.decrypt(both.encrypt([1], context: "c"), context: "c") == [1])
         #expect(both.hmac([1]) == new.hmac([1]))

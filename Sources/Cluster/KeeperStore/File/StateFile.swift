@@ -88,7 +88,7 @@ final class StateFile: Sendable {
 
         var contents = Contents()
         for json in Data(plain).split(separator: Self.newline) {
-            guard let entry = try? JSONDecoder().decode(Entry.self, from: json) else { return nil }
+            guard let entry = try? JSON.decode(Entry.self, from: json) else { return nil }
             switch entry {
             case .record(let id, let record):
                 contents.records[id] = record

@@ -28,6 +28,22 @@ extension Message {
         )
     )
 
+    /// Gives the position, counted from 1, instead of the number, which may be a secret.
+    static func numberUnsupported(atByte position: Int) -> Message {
+        Message(
+            code: "number-unsupported",
+            severity: .info,
+            summary: Localized(
+                en: "the number at byte \(position) of the body has too many digits or is out of range",
+                zh: "请求体第 \(position) 个字节处的数字位数过多或超出范围"
+            ),
+            advice: Localized(
+                en: "use at most 38 digits for an integer and 15 significant digits otherwise, or send a string",
+                zh: "整数最多 38 位，小数最多 15 位有效数字，也可以改用字符串"
+            )
+        )
+    }
+
     /// Omits the name, in case the caller pasted a key there by mistake.
     package static func noSuchItem(like item: DirectoryItem) -> Message {
         guard case .client = item else { return .appNotFound }

@@ -12,19 +12,21 @@ package enum JSON {
     /// With `snakeCase`, `expires_in` is decoded into `expiresIn`. For untrusted input, prefer `JSON.Object`, which is
     /// faster and does not parse nested values.
     /// - Throws: A `DecodingError`, which may quote the input. A key of more than 256 bytes is an error too.
+    ///   `UnsupportedNumber` if any number is too long or would lose digits, even one that `Value` ignores.
     package static func decode<Value: Decodable>(
         _ type: Value.Type = Value.self,
         from bytes: some Collection<UInt8>,
         snakeCase: Bool = false
     ) throws -> Value {
         let bytes = Array(bytes)
-        // Foundation would treat input with zero bytes as UTF-16 or UTF-32, which defeats the two checks below.
+        // Foundation would treat input with zero bytes as UTF-16 or UTF-32, which defeats the checks below.
         guard !bytes.contains(0) else {
             throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "not UTF-8"))
         }
         guard lengthOfLongestKey(in: bytes) <= maxKeyLength else {
             throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "a key is too long"))
         }
+        try checkNumbers(in: bytes)
         // Foundation 6.3 traps if it finds a syntax error just past the last byte, so append a space.
         let paddedData = Data(bytes) + [UInt8(ascii: " ")]
 

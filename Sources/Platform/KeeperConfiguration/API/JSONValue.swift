@@ -124,7 +124,7 @@ extension JSONValue: Codable {
             self = .mapping(members)
         } else if let flag = try? container.decode(Bool.self) {
             self = .text(String(flag))
-        } else if let number = try? container.decode(Int.self) {
+        } else if let number = try? container.decode(Int128.self) {
             self = .text(String(number))
         } else {
             self = .text(String(try container.decode(Double.self)))

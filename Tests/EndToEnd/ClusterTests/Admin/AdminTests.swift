@@ -31,6 +31,17 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a number with too many digits is rejected with its position`() async throws {
+        try await withCluster { cluster in
+            let number = "1" + String(repeating: "0", count: 170) + "e-153"
+
+            let response = try await cluster.admin(0).send("PUT", "/admin/clients/x", json: #"{"note":\#(number)}"#)
+
+            #expect(response.status == 400)
+            #expect(response.text.contains("number at byte 9"))
+        }
+    }
+
     @Test func `a new AppSecret is verified before it is saved`() async throws {
         try await withCluster { cluster in
             let path = "/admin/apps/wxnew"
