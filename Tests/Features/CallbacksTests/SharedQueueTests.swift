@@ -1,12 +1,14 @@
+import Basics
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
-import KeeperStore
+import RedisClient
 import Storage
 import TestSupport
 import Testing
 
 @testable import Callbacks
+@testable import KeeperStore
 
 @Suite(.throttled) struct SharedQueueTests {
     private static let keys =
@@ -159,6 +161,28 @@ import Testing
 
             let bytes = try await queue.snapshot().bytes
             #expect(!bytes.multipliedReportingOverflow(by: SharedQueue.Snapshot.maxQueues).overflow)
+        }
+    }
+
+    @Test func `a claim returns no more events than its limit, even if Redis does`() async throws {
+        try await Sandbox.with { sandbox in
+            let server = try await RedisServer(in: sandbox)
+            let port = try sandbox.port()
+            let program = TestProgram.path("raise_claim_limit.py")
+            let proxy = try await sandbox.start(program, ["\(port)", "\(server.port)"])
+            try await proxy.waitFor("listening")
+            let store = RedisStore(
+                cluster: "prod",
+                route: .address(RedisEndpoint(host: "127.0.0.1", port: port)),
+                keyring: Keyring(Secret("secret")),
+                logger: LogRecorder().logger
+            )
+            let queue = SharedQueue(in: store.session, name: "events") { RedisBudget(totalBytes: 4 << 20) }
+            try await queue.add(events: (1...17).map { event($0) })
+
+            #expect(try await queue.claim(Claim(limit: 16), from: crm).numbers == Array(1...16))
+            await queue.close()
+            await store.close()
         }
     }
 

@@ -164,11 +164,14 @@ package final class SharedQueue: Sendable {
         Set(try await run("due").elements.compactMap { Subscriber.ID(queueName: $0.text) })
     }
 
+    /// Claims at most `claim.limit` due events.
+    ///
+    /// Any surplus in the reply is ignored, and becomes due again when its claim expires.
     func claim(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
         let arguments = [
             subscriber.queueName, "\(claim.duration.milliseconds)", "\(claim.limit)", claim.first.rawValue,
         ]
-        return try await run("claim", arguments).elements.map { row in
+        return try await run("claim", arguments).elements.prefix(claim.limit).map { row in
             let receivedAt = Date(unixMilliseconds: row[1].number)
             return StoredEvent(
                 subscriber: subscriber,
