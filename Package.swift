@@ -426,7 +426,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             dependencies: [
                 "Alarms", "Basics", "Callbacks", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
                 "KeeperServer", "KeeperStore", "Localization", "RedisClient", "ServerFixtures", "Storage",
-                "TestSupport", .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix,
+                "TestSupport", .grdb, .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix,
             ]
         ),
         .testTarget(

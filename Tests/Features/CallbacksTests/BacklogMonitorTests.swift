@@ -51,6 +51,25 @@ import Testing
         }
     }
 
+    @Test(arguments: [Int.max, Int.min])
+    func `impossible counts in a peer's report cannot overflow a sum`(count: Int) async throws {
+        try await withSharedQueue { queue, _ in
+            try await withInbox { inbox, _ in
+                let held = QueueReport(heldCount: count, unqueuedCount: count, lostCount: count)
+                for name in ["b", "c"] {
+                    let report = NodeReport(node: NodeName(name), queues: [crm: held], updatedAt: .now)
+                    try await queue.replace(.init(inbox: name, age: .zero, text: Self.keyring.encryptReport(report)))
+                }
+                let monitor = try makeMonitor("a", inbox, queue)
+
+                await monitor.refresh()
+
+                #expect(monitor.overview.peers.count == 2)
+                #expect(monitor.overview.queue(of: crm).lostCount >= 0)
+            }
+        }
+    }
+
     @Test func `events that look expired when a node starts stay on its disk and in Redis`() async throws {
         try await withSharedQueue { queue, _ in
             try await withInbox { inbox, _ in

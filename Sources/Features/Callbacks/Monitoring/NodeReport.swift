@@ -5,6 +5,9 @@ import KeeperCore
 
 /// What one node knows about a subscriber's events.
 struct QueueReport: Codable, Equatable, Sendable {
+    /// Larger than any real count, and small enough that sums cannot overflow.
+    static let maxCount = 1 << 42
+
     /// The number of rows in the node's inbox, including delivered events that it has not seen a receipt for.
     var heldCount = 0
     /// The number of rows that are not in Redis.
@@ -76,6 +79,24 @@ struct NodeReport: Codable, Equatable, Sendable {
         report.queues = Dictionary(
             uniqueKeysWithValues: ranked.prefix(Self.maxPublishedQueues).map { ($0.key, $0.value) }
         )
+        return report
+    }
+
+    /// The report with every count limited to `0...QueueReport.maxCount`.
+    ///
+    /// A node of an earlier version publishes whatever its inbox says, even if that is damaged.
+    var clamped: NodeReport {
+        func clamp(_ count: Int) -> Int { min(max(0, count), QueueReport.maxCount) }
+
+        var report = self
+        report.discarded = discarded.mapValues(clamp)
+        report.queues = queues.mapValues { original in
+            var queue = original
+            queue.heldCount = clamp(original.heldCount)
+            queue.unqueuedCount = clamp(original.unqueuedCount)
+            queue.lostCount = clamp(original.lostCount)
+            return queue
+        }
         return report
     }
 }

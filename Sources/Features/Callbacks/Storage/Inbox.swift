@@ -114,6 +114,7 @@ struct Inbox: Sendable {
     /// inserted.
     func add(_ arrivals: [(arrival: Arrival, isOffered: Bool)]) async throws(StoreError) -> [Addition] {
         try await database.write(.durableAddition) { db in
+            try Self.checkCounts(in: db)
             let additions = try arrivals.map { try Self.add($0.arrival, isOffered: $0.isOffered, to: db) }
             try db.run("DELETE FROM note WHERE position <= (SELECT max(position) FROM note) - ?", Self.maxNotes)
             try dropOldReceipts(in: db)
@@ -175,6 +176,38 @@ struct Inbox: Sendable {
         )
     }
 
+    /// Throws a corruption error if a count is impossible, so that the events are salvaged and counted again.
+    ///
+    /// SQLite does not notice such damage. Call this before relying on a count, which could otherwise overflow, or make
+    /// `shrink` drop every event.
+    private static func checkCounts(in db: Database) throws {
+        let fileBytes = try db.number("PRAGMA page_count") * db.number("PRAGMA page_size")
+        // Unlike `NOT`, `IS NOT TRUE` also catches NULL.
+        let impossibleQueues = """
+            SELECT count(*) FROM queue WHERE (
+                held BETWEEN 0 AND ? AND offered BETWEEN 0 AND held
+                AND bytes - held * \(rowOverhead) BETWEEN 0 AND ?
+                AND lost BETWEEN 0 AND \(QueueReport.maxCount)
+                AND (held > 0) = EXISTS (SELECT 1 FROM event WHERE queue = name)
+            ) IS NOT TRUE
+            """
+        guard try db.number(impossibleQueues, fileBytes, fileBytes) == 0 else {
+            throw DatabaseError(resultCode: .SQLITE_CORRUPT)
+        }
+
+        let limits = [
+            (table: "event", column: "isOffered", max: 1),
+            (table: "event", column: "position", max: QueueReport.maxCount),
+            (table: "receipt", column: "position", max: QueueReport.maxCount),
+            (table: "note", column: "position", max: QueueReport.maxCount),
+        ]
+        for limit in limits {
+            let lowest = try db.number("SELECT min(\(limit.column)) FROM \(limit.table)")
+            let highest = try db.number("SELECT max(\(limit.column)) FROM \(limit.table)")
+            guard lowest >= 0, highest <= limit.max else { throw DatabaseError(resultCode: .SQLITE_CORRUPT) }
+        }
+    }
+
     /// Copies every readable event from a damaged database.
     @Sendable private static func salvage(from old: Database, into new: Database) throws {
         for position in readablePositions(in: old).sorted() {
@@ -229,7 +262,8 @@ struct Inbox: Sendable {
                 ORDER BY due, position
                 """
             let select = try db.cachedStatement(sql: sql)
-            let new = (from: 0, to: 0)
+            // A negative time is damage. Treat such an event as new, or it would never be claimed.
+            let new = (from: Int.min, to: 0)
             let retries = (from: 1, to: Self.now)
             var events: [StoredEvent] = []
             var byteCount = 0
@@ -313,6 +347,7 @@ struct Inbox: Sendable {
     func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> Int {
         let queue = subscriber.queueName
         let (heldCount, unqueuedCount) = try await database.read { db in
+            try Self.checkCounts(in: db)
             let heldCount = try db.number("SELECT held FROM queue WHERE name = ?", queue)
             return (heldCount, try db.number("SELECT held - offered FROM queue WHERE name = ?", queue))
         }
@@ -366,6 +401,7 @@ struct Inbox: Sendable {
     /// Drops up to a few thousand events that have expired by `now`, and counts them as lost.
     func expire(at now: Date) async throws(StoreError) {
         try await database.write(.removal) { db in
+            try Self.checkCounts(in: db)
             let cutoff = (now - StoredEvent.maxAge.inSeconds).unixMilliseconds
             var removalsLeft = Self.maxRemovals
             for queue in try String.fetchAll(db, sql: "SELECT name FROM queue WHERE held > 0") {
@@ -383,6 +419,7 @@ struct Inbox: Sendable {
 
     func summary() async throws(StoreError) -> Summary {
         try await database.read { db in
+            try Self.checkCounts(in: db)
             var summary = Summary(id: try String.fetchOne(db, sql: "SELECT id FROM identity") ?? "")
             summary.bytes = try Self.byteCount(of: db)
             summary.damagedAt = database.damagedAt

@@ -67,7 +67,8 @@ extension Keyring {
     }
 
     func decryptReport(_ text: String) -> NodeReport? {
-        decryptJSON(text, context: Self.reportContext)
+        let report: NodeReport? = decryptJSON(text, context: Self.reportContext)
+        return report?.clamped
     }
 
     private static func context(of event: StoredEvent) -> String {
