@@ -1,3 +1,4 @@
+import Basics
 import Testing
 
 @testable import KeeperCore
@@ -48,6 +49,19 @@ import Testing
         #expect(status(of: [removed, swapped])?.needs == [.data(other)])
         #expect(status(of: [added, original])?.lacking == other)
         #expect(status(of: [removed]) == nil)
+    }
+
+    @Test(arguments: [10_000_000_000_000_000, Int.max])
+    func `the time left for a pass can be shown, however late it expires`(expiry: Int) {
+        var finished = swapped
+        finished.hasReencrypted = true
+        finished.passExpiries = [Self.old: expiry]
+
+        guard case .passes(let timeLeft)? = status(of: [finished])?.needs.first else {
+            Issue.record("the passes do not need the secret")
+            return
+        }
+        #expect(timeLeft.wholeSeconds > 0)
     }
 
     @Test(arguments: [(119, false), (120, true)])

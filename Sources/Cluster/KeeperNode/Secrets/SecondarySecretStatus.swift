@@ -50,7 +50,9 @@ package struct SecondarySecretStatus: Equatable, Sendable {
             needs.append(.data(unfinished.map(\.name).sorted()))
         }
         if let expiry = running.compactMap({ $0.secrets?.passExpiries[secret] }).max(), now < expiry {
-            needs.append(.passes(.seconds(expiry - now)))
+            // The expiry comes from a file on any node. `Date` clamps it, so that showing the time cannot overflow.
+            let timeLeft: Duration = Date(unixSeconds: expiry) - Date(unixSeconds: now)
+            needs.append(.passes(timeLeft))
         }
     }
 }
