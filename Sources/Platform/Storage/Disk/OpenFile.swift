@@ -105,9 +105,16 @@ package struct OpenFile: ~Copyable {
 extension FileDescriptor {
     /// Opens a file that child processes do not inherit and, if it is new, that only the current user can access.
     ///
+    /// With `create`, the file must not be a symbolic link. Otherwise the directory's owner could make root create or
+    /// truncate any file.
+    ///
     /// - Throws: An `Errno`.
     package static func openPrivate(_ path: String, _ mode: AccessMode, options: OpenOptions = []) throws -> Self {
-        try open(FilePath(path), mode, options: options.union(.closeOnExec), permissions: .ownerReadWrite)
+        var options = options.union(.closeOnExec)
+        if options.contains(.create) {
+            options.insert(.noFollow)
+        }
+        return try open(FilePath(path), mode, options: options, permissions: .ownerReadWrite)
     }
 }
 

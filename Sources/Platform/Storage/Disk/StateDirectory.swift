@@ -52,11 +52,14 @@ package enum StateDirectory {
         await database.close()
     }
 
-    /// Throws if the lock file exists and this user cannot open it.
+    /// Throws if the lock file is a symbolic link, or exists and this user cannot open it.
     ///
     /// It does not take the lock, because that could make a starting node fail.
     package static func checkLockFile(in directory: String) throws(StoreError) {
         let path = "\(directory)/\(lockName)"
+        let status = try? FilePath(path).stat(followTargetSymlink: false)
+        guard status?.type != .symbolicLink else { throw .file(path, code: ELOOP) }
+
         let files = FileManager.default
         guard files.fileExists(atPath: path) else { return }
         guard files.isReadableFile(atPath: path), files.isWritableFile(atPath: path) else { throw .file(path) }

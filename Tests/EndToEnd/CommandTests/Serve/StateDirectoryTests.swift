@@ -40,6 +40,28 @@ import Testing
         }
     }
 
+    @Test(arguments: ["state.lock", "address"])
+    func `a node creates no file through a symbolic link`(name: String) async throws {
+        try await withClusterNode { machine, _ in
+            try await machine.run("mkdir state && ln -s ../victim state/\(name)").checked()
+
+            try await machine.serve("WXKEEPER_STATE=state \(serve)")
+
+            #expect(try await machine.run("test -e victim").terminationStatus == .exited(1))
+        }
+    }
+
+    @Test func `the check command rejects a symbolic link in place of a single node's lock`() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.run("mkdir state && ln -s ../victim state/state.lock").checked()
+
+            let check = try await machine.run("WXKEEPER_STATE=state wxkeeper check --config a.yaml")
+
+            #expect((check.output + check.errors).contains("state.lock: Too many levels of symbolic links"))
+        }
+    }
+
     @Test(arguments: [".local/state/wxkeeper", ".local"])
     func `a world-writable directory causes a warning`(directory: String) async throws {
         try await Machine.with { machine in
