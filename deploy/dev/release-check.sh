@@ -72,7 +72,7 @@ build() {
 
 run_worlds() {
     local kind status=0
-    for kind in ordinary replicas harsh outage fetches renewals; do
+    for kind in ordinary replicas harsh outage fetches renewals links; do
         "$lab" worlds 10000 --kind "$kind" || status=1
     done
     return "$status"

@@ -38,7 +38,7 @@ package struct Node: Sendable {
     private var storeHealth = StoreHealth()
     private var reads = ReadQueue()
 
-    /// When the pending tick or release was sent, or nil if there is none.
+    /// When the pending tick was sent, or nil if there is none.
     ///
     /// Only one is in flight at a time.
     private var tickSentAt: Instant?
@@ -111,7 +111,8 @@ package struct Node: Sendable {
 
         credentials.runTimers(&context)
         if tickSentAt == nil, nextTick <= now {
-            sendTickOrRelease()
+            retrySilentLeader()
+            sendTick()
         }
 
         state.update(from: lease, and: storeHealth)
@@ -414,29 +415,23 @@ package struct Node: Sendable {
 
     // MARK: Ticking
 
-    private mutating func sendTickOrRelease() {
-        tickSentAt = context.now
-        if lease.needsRelease {
-            lease.releaseWasSent()
-            nextTick = context.now + Schedule.retryPause
-            context.send(.release(state.me.name))
-        } else {
-            nextTick = context.now + Schedule.tickPeriod
-            retrySilentLeader()
-            sendTick()
-        }
-    }
-
     private mutating func sendTick() {
         let now = context.now
+        tickSentAt = now
+        nextTick = now + Schedule.tickPeriod
+
         state.me.hasProvisional = credentials.hasProvisional
         if let time = storeTime(at: now), (time - state.me.tickedAt).isAbove(Schedule.stampPeriod) {
             state.me.tickedAt = time
         }
         reads.sweep(credentials.ids, at: now)
 
+        // Failed ticks may still reach the store, and would keep renewing a lease that this node cannot use.
+        let hasLostStore = storeHealth.hasBeenFailing(for: context.schedule.ttl, at: now)
+
         var tick = Tick(member: state.me)
         tick.isLeaving = state.isDraining
+        tick.releasesLease = hasLostStore || lease.hasResigned(at: now)
         tick.cursor = reads.cursor
         tick.reads = reads.nextPage(at: now)
         lease.bid(with: &tick, at: now)
@@ -452,8 +447,7 @@ package struct Node: Sendable {
         case .tick(let tick):
             tickEnded(tick, result, isFromNewServer: isFromNewServer)
         case .release:
-            tickSentAt = nil
-            hasTriedToLeave = state.isDraining
+            break
         case .begin, .store, .finish, .put:
             writeEnded(command, result)
         }
@@ -507,7 +501,7 @@ package struct Node: Sendable {
         }
 
         tickSentAt = nil
-        hasTriedToLeave = tick.isLeaving && !lease.needsRelease
+        hasTriedToLeave = tick.isLeaving
     }
 
     private mutating func tickFailed(_ tick: Tick, _ error: StoreError) {
@@ -559,7 +553,7 @@ package struct Node: Sendable {
 
     /// Moves the next tick earlier if there is a reason not to wait.
     private mutating func bringNextTickForward(isUpToDate: Bool, lastSentAt: Instant) {
-        if !isUpToDate || lease.needsRelease {
+        if !isUpToDate {
             nextTick = context.now
         }
         // Tick exactly when the lease can be taken, to shorten the takeover.

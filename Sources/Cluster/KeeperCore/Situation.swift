@@ -8,6 +8,7 @@
 /// | one failed tick | not `isStoreReachable` | It plans no writes and announces no calls. |
 /// | 0.5 s | `isStoreUnavailable` | Calls that replace nothing continue (see `Duty`), and classic tokens come from peers. |
 /// | 3 s | `NodeFault.redis` | It leaves its traffic to nodes that have the store. |
+/// | 3 s (`ttl`) | `Tick.releasesLease` | Its ticks release the lease, in case they still arrive. |
 /// | 5 s | stale (`NodeState.staleAt`) | Its responses are marked `stale`. |
 /// | 210 s | `isIsolated` | It checks its classic tokens itself. |
 ///

@@ -29,6 +29,8 @@ package struct Trial: Sendable {
         case fetches
         /// No storm, but planned renewals amid faults that cause no other rotation. See `RenewalTrial`.
         case renewals
+        /// No storm, but a lasting fault on the leader's link to Redis. See `LinkTrial`.
+        case links
     }
 
     package struct Outcome: Equatable, Sendable {
@@ -63,6 +65,9 @@ package struct Trial: Sendable {
             return run(trial.run, in: trial.world, trace: trace)
         case .renewals:
             let trial = RenewalTrial(seed: seed, without: omittedRule)
+            return run(trial.run, in: trial.world, trace: trace)
+        case .links:
+            let trial = LinkTrial(seed: seed, without: omittedRule)
             return run(trial.run, in: trial.world, trace: trace)
         }
     }

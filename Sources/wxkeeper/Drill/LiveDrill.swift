@@ -7,7 +7,7 @@ import Threads
 
 /// Runs a drill on the operator's own cluster, and shows its progress on standard error.
 ///
-/// It does not test WeChat, although a new leader probes its tokens there. Only the step-down changes anything.
+/// It does not test WeChat, and only the step-down changes anything.
 final class LiveDrill: Sendable {
     enum Mode: Equatable {
         case stepDown

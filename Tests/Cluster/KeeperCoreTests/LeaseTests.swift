@@ -18,6 +18,31 @@ import Testing
         #expect(cluster.alarms == [])
     }
 
+    @Test func `a leader that gets no replies from Redis is replaced within five seconds`() {
+        let cluster = SimulatedCluster()
+        cluster.leader.dropsRepliesUntil = .infinity
+
+        #expect((3...5).contains(cluster.time { cluster.takeovers == 1 }))
+        cluster.run(for: 60)
+        #expect(cluster.takeovers == 1)
+        #expect(cluster.calls.isEmpty)
+    }
+
+    @Test(arguments: [1, 3], [true, false])
+    func `there is a leader within a second after a Redis outage`(nodeCount: Int, losesData: Bool) {
+        let cluster = SimulatedCluster(schedules: Array(repeating: Schedule(), count: nodeCount))
+        cluster.world.redis.isOffline = true
+        cluster.run(for: 30)
+        if losesData {
+            cluster.world.redis.wipe()
+        }
+
+        cluster.world.redis.isOffline = false
+        #expect(cluster.time { cluster.world.leader != nil } < 1)
+        cluster.run(for: 30)
+        #expect(cluster.rotations.isEmpty)
+    }
+
     @Test func `a leader that shuts down hands over immediately and finishes its call`() {
         let cluster = SimulatedCluster()
         let old = cluster.leader
@@ -32,6 +57,14 @@ import Testing
         #expect(cluster.isHealthy)
         #expect(cluster.rotations.count == 1)
         #expect(cluster.alarms.isEmpty)
+    }
+
+    @Test func `a leader that steps down releases the lease without waiting for a reply`() {
+        let cluster = SimulatedCluster()
+        cluster.leader.dropsRepliesUntil = .infinity
+        cluster.leader.deliver(.stepDown)
+
+        #expect(cluster.time { cluster.takeovers == 1 } < 1)
     }
 
     @Test func `a leader that steps down retakes the lease if no other node does`() {

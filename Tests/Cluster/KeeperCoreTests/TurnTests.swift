@@ -42,6 +42,35 @@ import Testing
         #expect(cluster.serves(.wecom))
     }
 
+    @Test(arguments: [CredentialSpec.classic, .stable])
+    func `a follower repairs a token that the leader cannot write to Redis`(spec: CredentialSpec) {
+        let cluster = SimulatedCluster([spec])
+        cluster.leader.lostWrites = [.begin, .put]
+        cluster.world.weChat.revoke(spec.id)
+
+        // A report would bring the leader's token to the follower, which would then write it.
+        #expect(cluster.time { cluster.serves(spec.id) } < 150)
+        #expect(cluster.takeovers == 1)
+    }
+
+    @Test func `a follower renews a ticket that the leader cannot write to Redis, before it expires`() {
+        let cluster = SimulatedCluster([.stable, .stableTicket])
+        cluster.leader.lostWrites = [.put]
+
+        var failedReads = 0
+        cluster.run(for: 900, every: 1) { failedReads += cluster.running.count { !$0.serves(.stableTicket) } }
+        #expect(failedReads == 0)
+        #expect(cluster.takeovers == 1)
+    }
+
+    @Test func `a follower repairs the token if Redis denies WAIT to the leader`() {
+        let cluster = SimulatedCluster()
+        let denial = FetchFailure(.waitDenied(.redis(.noPermission)))
+        cluster.leader.failingFetches[.classic] = .notSent(denial)
+
+        #expect(cluster.timeToRepair(.classic) < 30)
+    }
+
     @Test func `a harmless report that no node could check delays a later repair by less than a minute`() {
         let cluster = SimulatedCluster([.stable])
         for node in cluster.running {
@@ -196,6 +225,31 @@ import Testing
             cluster.run(for: 23 * 3600)
             #expect(cluster.takeovers - 1 <= 20)
         }
+    }
+
+    @Test(arguments: [SimulatedRedis.Write.begin, .store])
+    func `a write that fails at every node rarely moves the lease`(write: SimulatedRedis.Write) {
+        let cluster = SimulatedCluster()
+        for node in cluster.running {
+            node.lostWrites = [write]
+        }
+        cluster.revokeAndReport(.classic)
+
+        cluster.run(for: 600)
+        #expect((3...9).contains(cluster.takeovers))
+        #expect(cluster.rotations.count <= 3)
+    }
+
+    @Test func `slow links at every node rarely move the lease`() {
+        let cluster = SimulatedCluster()
+        cluster.world.redis.replicaLag = 0.01
+        for node in cluster.running {
+            node.redisRoundTrip = 0.3
+        }
+        cluster.revokeAndReport(.classic)
+
+        cluster.run(for: 600)
+        #expect((3...9).contains(cluster.takeovers))
     }
 
     @Test(arguments: [40001, 45009, 48001])

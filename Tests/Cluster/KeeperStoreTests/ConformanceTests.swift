@@ -191,6 +191,7 @@ private struct CommandGenerator {
 
         var tick = Tick(member: choices.sender)
         tick.isLeaving = pick(true, false, false)
+        tick.releasesLease = pick(true, false, false)
         tick.expired = pick(nil, heartbeat, Heartbeat(), oldBeat, oldEpoch)
         tick.highestEpoch = pick(0, heartbeat.epoch + 5)
         tick.cursor = pick(nil, 0, cursor, cursor + 1)

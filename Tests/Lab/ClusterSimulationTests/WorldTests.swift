@@ -12,7 +12,9 @@ import Testing
             #expect(outcome.violation == nil, "seed \(seed)")
             rotations += outcome.rotations
         }
-        #expect(rotations > 600, "too few rotations to exercise the invariants")
+        // A `links` world only fetches its token and repairs it once.
+        let minRotations = kind == .links ? 300 : 600
+        #expect(rotations > minRotations, "too few rotations to exercise the invariants")
     }
 
     @Test(arguments: Rule.allCases.filter { $0 != .deferToBetterPeers && $0 != .takeTurns })

@@ -78,13 +78,17 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
 
     package var errcode: Int? { weChatError?.errcode }
 
-    /// Whether another node might succeed, which is so unless the cause is the store or a limit on the whole account.
+    /// Whether another node might succeed, so that this failure counts towards the end of a turn (see `Turns`).
     var mayBeLocal: Bool {
         switch reason {
         case .rejected(let error) where error.mayBePerAddress == true: true
         case .rejected(let error): error.kind != .quotaExhausted && error.kind != .rateLimited
         case .unexpectedResponse, .proxyRejected, .unreachable, .tlsFailed, .noResponse: true
-        case .lateAnnouncement, .notReplicated, .waitDenied, .needsStore, .otherAccount, .appRemoved: false
+        // This node may have a slower link to Redis than its peers, or log in as a different user.
+        case .notReplicated, .waitDenied: true
+        // If `begin` keeps getting no reply, the turn ends through `Replication.failingSince`.
+        case .lateAnnouncement: false
+        case .needsStore, .otherAccount, .appRemoved: false
         }
     }
 

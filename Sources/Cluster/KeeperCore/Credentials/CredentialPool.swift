@@ -249,7 +249,8 @@ struct CredentialPool {
         if keeper.current?.cause.isRepair == true {
             context.turns.recordRepair(at: keeper.adoptedAt)
         }
-        let takesTurns = context.situation.isLeader && keeper.countsForTurns && !awaitsToken(keeper, at: context.now)
+        let takesTurns =
+            context.situation.isLeader && keeper.countsForTurns(context) && !awaitsToken(keeper, at: context.now)
         turnFailures[keeper.id] = takesTurns ? keeper.turnFailure(context) : nil
         if takesTurns, keeper.delaysHandover(context) {
             delayingHandover.insert(keeper.id)

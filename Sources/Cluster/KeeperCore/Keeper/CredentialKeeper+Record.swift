@@ -48,7 +48,7 @@ extension CredentialKeeper {
     mutating func handleReply(to command: StoreCommand, _ reply: StoreReply?, _ context: inout NodeContext) {
         let finished = activity
         activity = .idle
-        replication.writeEnded(at: context.now)
+        replication.writeEnded(hasReply: reply != nil, at: context.now)
 
         switch finished {
         case .announcing(let fetch):

@@ -5,12 +5,13 @@ extension CredentialKeeper {
         return isProvisional || context.now >= context.schedule.dueTime(of: trusted, jitter: jitter)
     }
 
-    /// Whether the nodes take turns for this credential while it is needed.
+    /// Whether the nodes take turns for this credential.
     ///
-    /// A ticket counts only if its last fetch, by this leader or an earlier one, failed in a way that may be local.
-    /// Being due is not enough, because a ticket of unknown age always is.
-    var countsForTurns: Bool {
+    /// A ticket counts only if we cannot store it, or if its last fetch, by this leader or an earlier one, failed in a
+    /// way that may be local. Being due is not enough, because a ticket of unknown age always is.
+    func countsForTurns(_ context: NodeContext) -> Bool {
         guard id.isTicket else { return true }
+        if keepsFailingToWrite(context) { return true }
         guard let failure = retry.lastFailure, failure.mayBeLocal else { return false }
         // Every node sends the same token, which has the same permissions everywhere.
         let kind = failure.weChatError?.kind
@@ -19,10 +20,21 @@ extension CredentialKeeper {
 
     /// Why another node should try, or nil if this one has not given up.
     func turnFailure(_ context: NodeContext) -> Turns.Failure? {
+        let expiry = current?.expiresAt ?? .never
         if retry.turn == .failed, let since = retry.failingSince, isNeeded(context) {
-            return .fetch(since: since, expiry: current?.expiresAt ?? .never)
+            return .fetch(since: since, expiry: expiry)
+        }
+        if let since = replication.failingSince, keepsFailingToWrite(context) {
+            return .fetch(since: since, expiry: expiry)
         }
         return watch.hasUncheckedReport ? .check : nil
+    }
+
+    /// Whether our writes to the record have kept failing for one TTL of this term.
+    private func keepsFailingToWrite(_ context: NodeContext) -> Bool {
+        guard let since = replication.failingSince else { return false }
+        let start = max(since, context.situation.termStart)
+        return replication.lastWriteEnd >= start + context.schedule.ttl
     }
 
     /// Whether the leader should do something for this credential before it hands over.
@@ -30,6 +42,8 @@ extension CredentialKeeper {
     /// Its peers assume that it has tried every needed or reported token and every failing ticket. They learn from the
     /// record that a token is dead.
     func delaysHandover(_ context: NodeContext) -> Bool {
+        guard !keepsFailingToWrite(context) else { return false }
+
         let awaitsCheck = isReported && !watch.hasUncheckedReport && usableCredential(at: context.now) != nil
         if awaitsCheck { return true }
 

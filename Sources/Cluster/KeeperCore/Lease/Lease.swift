@@ -17,8 +17,6 @@ struct Lease {
     private(set) var termStart = Instant.origin
     /// When this node may take the lease if the heartbeat does not change.
     private(set) var acquirableAt = Instant.never
-    /// Whether the store shows this node as holder although it has resigned.
-    private(set) var needsRelease = false
     private(set) var admission = Admission.undecided
 
     private var isMine = false
@@ -31,9 +29,12 @@ struct Lease {
 
     func isLeader(at now: Instant) -> Bool { isMine && now < leadsUntil }
 
+    /// Whether this node has resigned, and may not hold the lease again yet.
+    func hasResigned(at now: Instant) -> Bool { now < cooldownEnd }
+
     /// Fills in the tick's conditions for acquiring the lease.
     func bid(with tick: inout Tick, at now: Instant) {
-        guard now >= cooldownEnd, admission.mayLead else { return }
+        guard !hasResigned(at: now), admission.mayLead else { return }
         tick.highestEpoch = epoch
 
         // If the lease key disappears, its holder takes it back, so that eviction in Redis does not change the leader.
@@ -53,7 +54,7 @@ struct Lease {
             follow(reply, &context)
             return false
         }
-        guard context.now >= cooldownEnd else {
+        guard !hasResigned(at: context.now) else {
             disown(reply, context)
             return false
         }
@@ -72,7 +73,6 @@ struct Lease {
         }
 
         observeHeartbeat(of: reply, context)
-        needsRelease = false
         isMine = true
         holder = reply.holder
         epoch = heartbeat.epoch
@@ -82,10 +82,9 @@ struct Lease {
         return isNewTerm
     }
 
-    /// Schedules a release when the store still shows this node as the holder after it has resigned.
+    /// Handles a reply that still shows this node as the holder, to a tick that was sent before it resigned.
     private mutating func disown(_ reply: StoreReply, _ context: NodeContext) {
         observeHeartbeat(of: reply, context)
-        needsRelease = true
         assumeLeader(nil)
     }
 
@@ -100,7 +99,6 @@ struct Lease {
         }
 
         observeHeartbeat(of: reply, context)
-        needsRelease = false
 
         // If the lease key has disappeared, a follower keeps following the holder, which is about to take it back.
         if heartbeat == .missing, !wasMine { return }
@@ -131,14 +129,10 @@ struct Lease {
         leadsUntil = acquirableAt
     }
 
-    mutating func releaseWasSent() {
-        needsRelease = false
-    }
-
     /// Stops leading immediately.
     ///
-    /// The lease is released after the next tick. Calls in progress can continue, because the next leader sees them as
-    /// open in their records and waits.
+    /// The next tick releases the lease. Calls in progress can continue, because the next leader sees them as open in
+    /// their records and waits.
     mutating func resign(_ reason: Notice.Resignation, _ context: inout NodeContext) {
         let returnsAt = reason == .leaving ? .never : context.now + Schedule.stepDownCooldown
         cooldownEnd = max(cooldownEnd, returnsAt)

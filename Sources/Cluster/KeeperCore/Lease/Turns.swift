@@ -10,7 +10,7 @@
 struct Turns {
     /// Why a leader has given up on a credential for this turn.
     enum Failure: Hashable {
-        /// The credential is needed, and this node has been unable to fetch it `since` then.
+        /// This node has been unable to fetch a needed credential, or to write its record, `since` then.
         case fetch(since: Instant, expiry: Instant)
         /// A caller has reported the token, and this node could not check it.
         case check

@@ -146,8 +146,12 @@ package struct MemoryStore: Sendable {
     // MARK: The lease and the list of nodes
 
     private mutating func perform(_ tick: Tick, at time: Instant) -> Outcome {
+        let isFromHolder = lease.holder?.incarnation == tick.member.incarnation
         var hasHolderChanged = false
-        if lease.holder?.incarnation == tick.member.incarnation {
+        if isFromHolder, tick.releasesLease {
+            lease.holder = nil
+            hasHolderChanged = true
+        } else if isFromHolder {
             lease.heartbeat.beat += 1
             lease.holder = tick.member
         } else if lease.heartbeat == tick.expired {

@@ -2,9 +2,11 @@
 ///
 /// Each case is a script in `scripts.lua`. `MemoryStore` implements the same logic in Swift and is easier to read.
 package indirect enum StoreCommand: Equatable, Sendable {
-    /// Renews or takes the lease, registers the sender as a member and reads what has changed.
+    /// Renews, releases or takes the lease, registers the sender as a member and reads what has changed.
     case tick(Tick)
     /// Frees the lease if this node holds it.
+    ///
+    /// This is for a process that has ended. A running node uses `Tick.releasesLease`.
     case release(NodeName)
     case begin(Begin)
     case store(Store)
@@ -119,6 +121,10 @@ package struct Tick: Equatable, Sendable {
     package var member: Member
     /// Whether the sender is shutting down and should be removed from the list of nodes.
     package var isLeaving = false
+    /// Whether to release the lease instead of renewing it, if the sender's incarnation holds it.
+    ///
+    /// If the sender is not the holder, this has no effect, and the tick may take the lease as usual.
+    package var releasesLease = false
     /// The sender takes the lease if it still shows this heartbeat, which has expired or was released.
     package var expired: Heartbeat?
     /// The highest epoch that the sender has seen, in case the store has lost it.

@@ -18,6 +18,12 @@ struct StoreHealth {
     private var writeRejection: StoreRejection?
     private var writeRejectionEnd = Instant.origin
 
+    /// Whether every tick has failed for at least `duration`.
+    func hasBeenFailing(for duration: Duration, at now: Instant) -> Bool {
+        guard let failingSince else { return false }
+        return now - failingSince >= duration
+    }
+
     mutating func tickSucceeded(_ context: inout NodeContext) {
         if tickError != nil {
             context.note(.storeRecovered)

@@ -146,7 +146,10 @@ extension Notice.Resignation {
         case .requested:
             Localized(en: "requested by an operator", zh: "手动切换 leader")
         case .cannotFetch:
-            Localized(en: "the node's calls to WeChat failed, so another will try", zh: "该节点调用微信失败，改由其他节点尝试")
+            Localized(
+                en: "the node could not fetch, check or store a token, so another will try",
+                zh: "该节点无法获取、校验或保存 token，改由其他节点尝试"
+            )
         }
     }
 }

@@ -93,6 +93,11 @@ local function readLease()
   return lease
 end
 
+local function releaseLease()
+  writeHash(leaseKey, { holder = '', node = '', address = '', member = '' })
+  hint()
+end
+
 -- Returns the resulting lease. A new epoch is at least the Unix time in seconds, so that epochs keep increasing after
 -- Redis is emptied.
 local function renewOrTakeLease(me, expiredEpoch, expiredBeat, highestEpoch)
@@ -193,10 +198,16 @@ end
 
 local scripts = {}
 
-function scripts.tick(incarnation, node, address, encryptedHolder, encryptedMember, isLeaving,
+function scripts.tick(incarnation, node, address, encryptedHolder, encryptedMember, isLeaving, releasesLease,
                       expiredEpoch, expiredBeat, highestEpoch, cursor, pageSize)
   local me = { holder = incarnation, node = node, address = address, member = encryptedHolder }
-  local lease = renewOrTakeLease(me, tonumber(expiredEpoch), tonumber(expiredBeat), counter(highestEpoch))
+  local lease
+  if releasesLease == '1' and readLease().holder == incarnation then
+    releaseLease()
+    lease = readLease()
+  else
+    lease = renewOrTakeLease(me, tonumber(expiredEpoch), tonumber(expiredBeat), counter(highestEpoch))
+  end
   local nodes = readNodes()
   if isLeaving == '1' then
     redis.call('HDEL', nodesKey, node)
@@ -211,10 +222,7 @@ end
 
 function scripts.release(node)
   local lease = readLease()
-  if lease.holder ~= '' and lease.node == node then
-    writeHash(leaseKey, { holder = '', node = '', address = '', member = '' })
-    hint()
-  end
+  if lease.holder ~= '' and lease.node == node then releaseLease() end
   return false
 end
 

@@ -2,7 +2,7 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// A loopback TCP relay that can simulate a network partition.
+/// A loopback TCP relay that can simulate a network partition or a slow link.
 ///
 /// It has no backpressure, so do not use it for large bodies.
 package final class TCPRelay: Sendable {
@@ -16,6 +16,7 @@ package final class TCPRelay: Sendable {
     package let port: Int
     private let source: SocketAddress
     private let isCutNow = Atomic(false)
+    private let oneWayDelay = Mutex<TimeAmount?>(nil)
     private let target: Atomic<Int>
     /// With a single event loop, an old listener is closed before the next one binds.
     private let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
@@ -37,6 +38,11 @@ package final class TCPRelay: Sendable {
     /// Forwards new connections to another port, without affecting open ones.
     package func redirect(to port: Int) {
         target.store(port, ordering: .sequentiallyConsistent)
+    }
+
+    /// Delays all further data by half of `roundTrip` in each direction.
+    package func slowDown(toRoundTrip roundTrip: Duration) {
+        oneWayDelay.withLock { $0 = TimeAmount(roundTrip / 2) }
     }
 
     /// Stops forwarding until ``heal()``.
@@ -105,7 +111,12 @@ package final class TCPRelay: Sendable {
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             guard !relay.isCut else { return }
-            peer.writeAndFlush(unwrapInboundIn(data), promise: nil)
+            let buffer = unwrapInboundIn(data)
+            if let delay = relay.oneWayDelay.withLock({ $0 }) {
+                context.eventLoop.scheduleTask(in: delay) { [peer] in peer.writeAndFlush(buffer, promise: nil) }
+            } else {
+                peer.writeAndFlush(buffer, promise: nil)
+            }
         }
 
         func handlerRemoved(context: ChannelHandlerContext) {

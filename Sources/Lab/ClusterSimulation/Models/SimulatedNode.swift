@@ -22,6 +22,10 @@ final class SimulatedNode {
     var diskFullUntil = 0.0
     /// Until this time, the node's commands run but their replies are lost.
     var dropsRepliesUntil = 0.0
+    /// How much longer than usual each reply from Redis takes, in seconds.
+    var redisRoundTrip = 0.0
+    /// The writes that never reach Redis.
+    var lostWrites: Set<SimulatedRedis.Write> = []
     /// The error that keeps the node's calls from reaching WeChat, if any.
     var weChatFailure: FetchFailure?
     /// Failures that affect only one token, before the request reaches WeChat.

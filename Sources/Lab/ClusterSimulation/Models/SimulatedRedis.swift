@@ -1,7 +1,13 @@
+import Basics
 import KeeperCore
 
 /// A `MemoryStore` that can be slow, down, rolled back, or have two masters.
 struct SimulatedRedis {
+    /// The kinds of command that write a record.
+    enum Write {
+        case begin, store, finish, put
+    }
+
     var master = MemoryStore(server: 1)
     /// Earlier states of the master, oldest first.
     var backups: [MemoryStore] = []
@@ -43,6 +49,7 @@ extension World {
     /// Delivers a command to Redis and its reply to the node, unless either is lost.
     func send(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
         guard node.canReachRedis, !chance(lossRate / 4) else { return }
+        if let write = command.write, node.lostWrites.contains(write) { return }
 
         var delay = redisLatency()
         // A command can run long after its sender has timed out.
@@ -114,8 +121,10 @@ extension World {
         guard now >= redis.downUntil else { return }
         var reply = perform(command)
         if command.needsReplica, let lag = redis.replicaLag {
+            // `WAIT` takes a second round trip.
+            let isInTime = 2 * node.redisRoundTrip < node.schedule.commandTimeout.inSeconds
             after(lag) { [self] in
-                reply.isReplicated = redis.master.server == reply.server
+                reply.isReplicated = isInTime && redis.master.server == reply.server
                 sendBack(reply, to: node, request)
             }
         } else {
@@ -125,7 +134,7 @@ extension World {
 
     private func sendBack(_ reply: StoreReply, to node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
         guard node.canReachRedis, now >= node.dropsRepliesUntil, !chance(lossRate) else { return }
-        request.complete(with: reply, after: redisLatency())
+        request.complete(with: reply, after: redisLatency() + node.redisRoundTrip)
     }
 
     private func replicate() {
@@ -171,8 +180,15 @@ extension World {
 
 extension StoreCommand {
     /// With Sentinel, an announcement counts only once a replica has it.
-    fileprivate var needsReplica: Bool {
-        guard case .begin = self else { return false }
-        return true
+    fileprivate var needsReplica: Bool { write == .begin }
+
+    fileprivate var write: SimulatedRedis.Write? {
+        switch self {
+        case .tick, .release: nil
+        case .begin: .begin
+        case .store: .store
+        case .finish: .finish
+        case .put: .put
+        }
     }
 }

@@ -135,10 +135,14 @@ extension StoreRejection.RedisReason {
                 ),
                 advice: Localized(
                     en: """
-                        restore a replica, or reconnect this node to the current master. Callers are not affected \
-                        while the current tokens are valid
+                        restore a replica, or reconnect this node to the current master. A slow link to Redis can \
+                        also cause this: keep the round trip under 0.1 s. Callers are not affected while the current \
+                        tokens are valid
                         """,
-                    zh: "请恢复从节点，或让本节点连接当前的主节点；只要现有 token 未失效，业务就不受影响"
+                    zh: """
+                        请恢复从节点，或让本节点连接当前的主节点；到 Redis 的网络太慢也会导致这个问题，往返延迟应低于 0.1 秒。\
+                        只要现有 token 未失效，业务就不受影响
+                        """
                 )
             )
         case .passwordRequired:

@@ -33,6 +33,11 @@ struct Replication {
     /// A tick that was sent before this time may not reflect the write.
     private(set) var lastWriteEnd = Instant.origin
 
+    /// When our writes began to fail.
+    ///
+    /// A reply resets it, and so does a new version of the record.
+    private(set) var failingSince: Instant?
+
     /// The earliest time for the next planned write, so that we do not flood a store that rejects or undoes writes.
     private(set) var nextWrite = Instant.origin
 
@@ -70,6 +75,9 @@ struct Replication {
     }
 
     mutating func observe(_ record: Record?, at now: Instant) {
+        if record?.version != stored?.revision?.version {
+            failingSince = nil
+        }
         stored = Stored(
             revision: record?.revision,
             lastFailure: record?.lastFailure,
@@ -115,7 +123,12 @@ struct Replication {
         }
     }
 
-    mutating func writeEnded(at now: Instant) {
+    mutating func writeEnded(hasReply: Bool, at now: Instant) {
+        if hasReply {
+            failingSince = nil
+        } else {
+            failingSince = failingSince ?? now
+        }
         lastWriteEnd = now
         nextWrite = max(nextWrite, now + Schedule.retryPause)
     }

@@ -61,6 +61,7 @@ final class Scripts: Sendable {
             encrypted.forLease,  // encryptedHolder
             encrypted.forNodeList,  // encryptedMember
             flag(tick.isLeaving),  // isLeaving
+            flag(tick.releasesLease),  // releasesLease
             number(tick.expired?.epoch),  // expiredEpoch
             number(tick.expired?.beat),  // expiredBeat
             number(tick.highestEpoch),  // highestEpoch
