@@ -35,6 +35,20 @@ import Testing
         }
     }
 
+    /// SQLite takes `min` from a table's first row and `max` from its last.
+    @Test(arguments: [100, 1 << 61])
+    func `positions that are out of order are damage`(position: Int) async throws {
+        let sql = "UPDATE receipt SET position = \(position) WHERE position = 1"
+        try await withChangedInbox(sql, swappingRowsOf: "receipt") { inbox in
+            _ = try? await inbox.summary()
+
+            let summary = try await inbox.summary()
+            let events = try await inbox.claim(Claim(limit: 9), from: crm)
+            #expect(summary.damagedAt != nil)
+            #expect(events.numbers == [1])
+        }
+    }
+
     @Test func `a push drops no event because of an impossible size`() async throws {
         try await withChangedInbox("UPDATE queue SET bytes = 1000000000") { inbox in
             // WeChat repeats a push that fails.
@@ -54,12 +68,19 @@ import Testing
     }
 
     /// Runs `body` with an inbox that held event 1 and two receipts before `sql` changed its file.
-    private func withChangedInbox(_ sql: String, _ body: (Inbox) async throws -> Void) async throws {
+    private func withChangedInbox(
+        _ sql: String,
+        swappingRowsOf table: String? = nil,
+        _ body: (Inbox) async throws -> Void
+    ) async throws {
         try await withInbox { inbox, folder in
             try await inbox.add(events: [event(1), event(2), event(3)])
             try await inbox.apply([.settle(.delivered(event(2).key)), .settle(.delivered(event(3).key))])
             await inbox.close()
             try execute(sql, in: folder + "/inbox.sqlite")
+            if let table {
+                try swapFirstRows(of: table, in: folder + "/inbox.sqlite")
+            }
 
             let reopened = Inbox(folder: folder, maxBytes: inbox.maxBytes)
             try await body(reopened)
@@ -71,5 +92,20 @@ import Testing
         let database = try DatabaseQueue(path: path)
         try database.inDatabase { try $0.execute(sql: sql) }
         try database.close()
+    }
+
+    /// Swaps the first two rows of a table that fits on one page.
+    ///
+    /// A leaf page begins with an 8-byte header and a 2-byte pointer to each row: https://sqlite.org/fileformat.html
+    private func swapFirstRows(of table: String, in path: String) throws {
+        let database = try DatabaseQueue(path: path)
+        let sql = "SELECT (rootpage - 1) * page_size FROM sqlite_master, pragma_page_size WHERE name = ?"
+        let page = try #require(try database.read { try Int.fetchOne($0, sql: sql, arguments: [table]) })
+        try database.close()
+
+        var file = try Data(contentsOf: URL(filePath: path))
+        file.swapAt(page + 8, page + 10)
+        file.swapAt(page + 9, page + 11)
+        try file.write(to: URL(filePath: path))
     }
 }

@@ -204,7 +204,10 @@ struct Inbox: Sendable {
         for limit in limits {
             let lowest = try db.number("SELECT min(\(limit.column)) FROM \(limit.table)")
             let highest = try db.number("SELECT max(\(limit.column)) FROM \(limit.table)")
-            guard lowest >= 0, highest <= limit.max else { throw DatabaseError(resultCode: .SQLITE_CORRUPT) }
+            // SQLite reads these from the first and the last row, so damage can put them in the wrong order.
+            guard 0 <= lowest, lowest <= highest, highest <= limit.max else {
+                throw DatabaseError(resultCode: .SQLITE_CORRUPT)
+            }
         }
     }
 
@@ -471,7 +474,14 @@ struct Inbox: Sendable {
         let receiptCount = try db.number(
             "SELECT (SELECT max(position) FROM receipt) - (SELECT min(position) FROM receipt) + 1"
         )
-        return try db.number("SELECT sum(bytes) FROM queue") + receiptCount * receiptBytes
+        let eventBytes = try db.number("SELECT sum(bytes) FROM queue")
+
+        // `checkCounts` is not enough, because a deletion can make a damaged row the first or the last.
+        let possible = 0...QueueReport.maxCount
+        guard possible.contains(receiptCount), possible.contains(eventBytes) else {
+            throw DatabaseError(resultCode: .SQLITE_CORRUPT)
+        }
+        return eventBytes + receiptCount * receiptBytes
     }
 
     private func shrink(_ db: Database) throws {
