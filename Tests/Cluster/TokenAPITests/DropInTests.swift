@@ -105,6 +105,8 @@ import Testing
         BadRequest(41_002, "POST /cgi-bin/token", body: "--\r\n--\r\nContent-Disposition: form-data; name=\r\n\r\n"),
 
         BadRequest(40_001, "GET /cgi-bin/gettoken?corpid=ww1&corpsecret=admin-key"),
+        BadRequest(41_002, "GET /cgi-bin/gettoken?corpid=&corpsecret=admin-key"),
+        BadRequest(41_004, "GET /cgi-bin/gettoken?corpid=ww1&corpsecret="),
         BadRequest(41_001, "GET /cgi-bin/ticket/getticket"),
         BadRequest(40_097, "GET /cgi-bin/ticket/getticket?access_token=token-wx1"),
 

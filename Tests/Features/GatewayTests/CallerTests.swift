@@ -67,6 +67,26 @@ import Testing
         }
     }
 
+    @Test(arguments: ["/cgi-bin/message/send?access_token=", "/cgi-bin/menu/create", "/wxa/getwxacode?access_token"])
+    func `a call without a token gets WeChat's errcode, and is not sent`(target: String) async throws {
+        try await TestServer.withScriptedWeChat { node, wechat in
+            let reply = try await node.post(target, "{}")
+
+            #expect(reply.status == 200)
+            #expect(reply.errcode == 41001)
+            #expect(reply.body.contains("Authorization: Bearer KEY"))
+            #expect(wechat.targets.isEmpty)
+        }
+    }
+
+    @Test func `a wrong key in the header, or no key on any other path, gets 401`() async throws {
+        try await TestServer.withScriptedWeChat { node, _ throws in
+            #expect(try await node.get("/cgi-bin/menu/get?access_token=", key: "guess").status == 401)
+            #expect(try await node.get("/token/refesh").status == 401)
+            #expect(try await node.get("/some/path?access_token=").status == 401)
+        }
+    }
+
     @Test(arguments: ["/cgi-bin/media/get", "/cgi-bin/material/get_material"])
     func `a download that is not marked as a file raises no alarm`(path: String) async throws {
         let file = #"{"errcode":40164,"errmsg":"203.0.113.66"}"#

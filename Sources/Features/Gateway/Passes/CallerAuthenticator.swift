@@ -65,6 +65,13 @@ package struct CallerAuthenticator: Sendable {
         }
         // SDKs append `access_token` last, so it may be among the parameters beyond the parsing limit.
         guard !query.exceedsLimit else { throw APIError(.forbidden, .malformedCall(client: nil)) }
+
+        // Some SDKs send their first call without a token, and fetch one only when WeChat responds with 41001.
+        if path.isWellKnown, request.headers[.authorization] == nil {
+            var failure = APIError.keyMissing
+            failure.errcode = 41_001
+            throw failure
+        }
         return nil
     }
 
