@@ -61,16 +61,40 @@ package enum CheckPhrase {
     }
 
     static let checkFirewallAndScheme = Localized(
-        en: "check the firewall, and whether the port expects rediss:// (TLS) or redis://",
-        zh: "请检查防火墙，并确认该端口应该用 rediss://（TLS）还是 redis://"
+        en: "check the firewall, the latency, and whether the port expects rediss:// (TLS) or redis://",
+        zh: "请检查防火墙和网络延迟，并确认该端口应该用 rediss://（TLS）还是 redis://"
     )
 
-    package static func redisWorks(address: String, version: String?) -> Localized {
-        Localized(
-            en: "\(address)\(optional: version, prefix: " (", suffix: ")") accepts writes and runs the scripts",
-            zh: "\(address)\(optional: version, prefix: " (", suffix: ")") 可以写入，脚本运行正常"
+    package static func redisWorks(address: String, version: String?, roundTrip: Duration) -> Localized {
+        let server = version.map { "\(address) (\($0))" } ?? address
+        return Localized(
+            en: "\(server) accepts writes and runs the scripts; round trip \(inMilliseconds(roundTrip))",
+            zh: "\(server) 可以写入，脚本运行正常，往返延迟 \(inMilliseconds(roundTrip))"
         )
     }
+
+    static func redisSlow(_ roundTrip: Duration) -> Localized {
+        Localized(
+            en: "the round trip to Redis is \(inMilliseconds(roundTrip))",
+            zh: "到 Redis 的往返延迟为 \(inMilliseconds(roundTrip))"
+        )
+    }
+
+    static func redisTooSlow(_ roundTrip: Duration, limit: Duration) -> Localized {
+        Localized(
+            en: "\(redisSlow(roundTrip)), but nodes time out unless it is below \(inMilliseconds(limit))",
+            zh: "\(redisSlow(roundTrip))，超过了 \(inMilliseconds(limit)) 的上限，节点会超时"
+        )
+    }
+
+    static func shortenRoundTrip(to limit: Duration) -> Localized {
+        Localized(
+            en: "aim for under \(inMilliseconds(limit)): check the network, or move this node closer to Redis",
+            zh: "建议低于 \(inMilliseconds(limit))，请检查网络，或把本节点和 Redis 部署在同一地域"
+        )
+    }
+
+    private static func inMilliseconds(_ duration: Duration) -> String { "\(max(duration.milliseconds, 1)) ms" }
 
     package static let secretAccepted = Localized(
         en: "WeChat accepts the secret from this machine",

@@ -5,12 +5,15 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperStore
 import Localization
+import RedisClient
 import Storage
 import WeChatAPI
 
 /// Tests Redis and WeChat, without affecting a node that is already running.
 struct LiveCheck {
     private static let maxApps = 100
+    /// See "Latency" in `docs/reference/redis.md`.
+    private static let advisedRoundTrip = Duration.milliseconds(100)
 
     let configuration: Configuration
 
@@ -62,6 +65,7 @@ struct LiveCheck {
             Terminal.warn(warning.sentence(in: .user))
         }
         let hasClassicApps = configuration.apps.contains { $0.tokenType == .classic }
+        try checkRoundTrip(redis.roundTrip, waitsForReplica: hasClassicApps && cluster.redis.discoversMaster)
         if hasClassicApps, !redis.canRotateTokens {
             throw StoreError.rejected(.redis(.notReplicated))
         }
@@ -77,7 +81,22 @@ struct LiveCheck {
         case nil:
             break
         }
-        return CheckPhrase.redisWorks(address: redis.address, version: redis.version)
+        return CheckPhrase.redisWorks(address: redis.address, version: redis.version, roundTrip: redis.roundTrip)
+    }
+
+    /// Throws if a node would time out, and warns if it has little time to spare.
+    private func checkRoundTrip(_ roundTrip: Duration, waitsForReplica: Bool) throws {
+        let timeout = configuration.schedule.commandTimeout
+        // An announcement and its `WAIT` share one timeout.
+        let limit = waitsForReplica ? timeout / 2 : timeout
+        let advice = CheckPhrase.shortenRoundTrip(to: Self.advisedRoundTrip)
+
+        if roundTrip >= limit {
+            throw CommandError(.unreachable, CheckPhrase.redisTooSlow(roundTrip, limit: limit).followed(by: advice))
+        }
+        if roundTrip > Self.advisedRoundTrip {
+            Terminal.warn(CheckPhrase.redisSlow(roundTrip).followed(by: advice).translated)
+        }
     }
 
     private func inspectRedis(_ cluster: ClusterSettings) async throws -> RedisInspection {

@@ -214,8 +214,23 @@ import WeChatSimulator
 
             let errors = try await machine.run(liveCheck).errors
 
-            #expect(errors.contains("check the firewall, and whether the port expects rediss://"))
+            #expect(errors.contains("check the firewall, the latency, and whether the port expects rediss://"))
             #expect(!errors.contains("errno"))
+        }
+    }
+
+    @Test(arguments: [(0, 0, "round trip"), (150, 0, "under 100 ms"), (550, 69, "below 500 ms")])
+    func `a live check judges the round trip to Redis`(milliseconds: Int, status: Int32, text: String) async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            let relay = try await TCPRelay(to: redis.port, in: machine.sandbox)
+            relay.slowDown(toRoundTrip: .milliseconds(milliseconds))
+            try machine.configure(clusterSection(redis).replacing(":\(redis.port)", with: ":\(relay.port)"))
+
+            let result = try await machine.run(liveCheck)
+
+            #expect(result.terminationStatus == .exited(status))
+            #expect((result.output + result.errors).contains(text))
         }
     }
 

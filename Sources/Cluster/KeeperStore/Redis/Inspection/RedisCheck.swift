@@ -11,6 +11,7 @@ struct RedisCheck {
     /// One replica confirms a rotation, and another must be left after a failover.
     static let wantedReplicas = 2
 
+    private static let roundTripTries = 5
     private static let member = Member(name: NodeName("check"), incarnation: 1, address: "")
     private static let recordID = CredentialID(AppID("check"))
 
@@ -62,6 +63,19 @@ struct RedisCheck {
         // This tick has changes to read.
         try await perform(.tick(tick))
         try await perform(.release(Self.member.name))
+    }
+
+    /// Returns the shortest of several round trips, so that a busy machine does not look like a slow link.
+    func measureRoundTrip() async throws(RedisError) -> Duration {
+        let redis = try await connection()
+        var shortest = timeout
+        for _ in 0..<Self.roundTripTries {
+            let start = ContinuousClock.now
+            // A proxy would reply to `PING` by itself.
+            try await redis.send(["TYPE", keys.lease], before: deadline)
+            shortest = min(shortest, .now - start)
+        }
+        return shortest
     }
 
     /// Counts the replicas that acknowledge the writes of `runProtocol`.

@@ -26,6 +26,8 @@ package struct RedisInspection: Sendable {
     package private(set) var version: String?
     /// The `host:port` that responded.
     package private(set) var address = ""
+    /// The shortest time that a simple command took.
+    package private(set) var roundTrip = Duration.zero
     /// Settings that should be changed.
     package private(set) var warnings: [Message] = []
     /// False if rotating calls need a replica, and none acknowledges writes.
@@ -93,6 +95,7 @@ package struct RedisInspection: Sendable {
         let info = try await check.runner.serverInfo()
         version = info.version
         address = try await check.connection().endpoint.address
+        roundTrip = try await check.measureRoundTrip()
 
         if let warning = info.warning(hasMirrors: hasMirrors) {
             warnings.append(warning)
