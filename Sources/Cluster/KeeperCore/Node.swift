@@ -353,7 +353,8 @@ package struct Node: Sendable {
 
     // MARK: Resigning
 
-    /// Hands the lease over if it is a peer's turn, or if a peer is known to lack our fault (see `Turns`).
+    /// Hands the lease over if it is a peer's turn (see `Turns`), if a peer is known to lack our fault, or if no
+    /// follower can reach us.
     private mutating func takeTurns() {
         let now = context.now
         let peers = context.view.candidates
@@ -361,7 +362,12 @@ package struct Node: Sendable {
         context.turns.observe(leader: lease.holder, peers: peers, at: now)
 
         let healthierPeer = context.turns.preferred(among: peers.filter(detector.shouldHandOver))
-        let successor = context.successor(after: failures) ?? healthierPeer
+        var successor = context.successor(after: failures) ?? healthierPeer
+        var reason = Notice.Resignation.cannotFetch
+        if successor == nil {
+            successor = context.successorIfUnreachable
+            reason = .unreachable
+        }
         guard context.situation.isLeader, let successor, context.schedule.follows(.takeTurns) else {
             handoverDeadline = nil
             return
@@ -373,7 +379,7 @@ package struct Node: Sendable {
         guard isDone || now >= deadline else { return }
 
         context.turns.recordHandover(after: failures, at: now)
-        resign(.cannotFetch, to: successor)
+        resign(reason, to: successor)
     }
 
     private mutating func resign(_ reason: Notice.Resignation, to successor: Member?) {

@@ -59,12 +59,27 @@ struct NodeContext {
     var nextFastCheck: Instant { now + max(schedule.fastCheckInterval, checkRound) }
 
     /// The peer whose turn it is.
-    ///
-    /// A peer with fewer apps gets none, because it would neither fetch the missing tokens nor hand back.
     func successor(after failures: some Collection<Turns.Failure>) -> Member? {
-        let peers = view.candidates.filter { $0.hasStore && $0.appCount >= appCount }
-        return turns.successor(after: failures, among: peers, at: now)
+        turns.successor(after: failures, among: eligibleCandidates, at: now)
     }
+
+    /// The peer that should lead because no follower can reach this node, or nil if the lease should stay.
+    ///
+    /// Requires at least two followers, all of which must agree, or the lease could go to one whose own network is bad.
+    /// Ignores our own `unreachablePeers`, which lists every peer if our link is bad in both directions.
+    var successorIfUnreachable: Member? {
+        let followers = view.candidates
+        guard followers.count >= 2, followers.allSatisfy({ $0.unreachablePeers.contains(name) }) else { return nil }
+
+        let unreachable = Set(followers.flatMap(\.unreachablePeers))
+        let healthy = eligibleCandidates.filter { $0.faults.isEmpty && !unreachable.contains($0.name) }
+        return turns.preferredExceptRecentLeaders(among: healthy, at: now)
+    }
+
+    /// The candidates that could do this node's work.
+    ///
+    /// A peer with fewer apps could not, because it would neither fetch the missing tokens nor hand back.
+    private var eligibleCandidates: [Member] { view.candidates.filter { $0.hasStore && $0.appCount >= appCount } }
 
     func storeTime(at moment: Instant) -> Instant? { knowsStoreOffset ? moment + storeOffset : nil }
 

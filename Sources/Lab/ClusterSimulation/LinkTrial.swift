@@ -1,6 +1,6 @@
 import KeeperCore
 
-/// Checks that another node leads and repairs a classic token while the lease holder's link to Redis stays bad.
+/// Checks that another node leads and repairs a classic token while one of the lease holder's links stays bad.
 ///
 /// The holder's ticks keep arriving, so its lease does not expire.
 struct LinkTrial {
@@ -10,6 +10,13 @@ struct LinkTrial {
         case slowAnnouncements
         /// Only one kind of write fails.
         case lostBegin, lostStore
+        /// Redis works, but no peer can connect to the holder.
+        case closedPort
+        /// The links to its peers are down in both directions.
+        case lostPeers
+
+        /// A cluster of two keeps a leader that its follower cannot reach.
+        var minNodes: Int { self == .closedPort || self == .lostPeers ? 3 : 2 }
     }
 
     /// How long the repair may take, in seconds.
@@ -39,7 +46,8 @@ struct LinkTrial {
             replaceLeader()
         }
 
-        let fault = world.pick(Fault.allCases)
+        let runningCount = world.nodes.count(where: \.isRunning)
+        let fault = world.pick(Fault.allCases.filter { runningCount >= $0.minNodes })
         let holder = world.nodes.first { $0.name == holderName } ?? world.nodes[0]
         inject(fault, at: holder)
         world.run(for: world.pick([0, world.between(0, 10)]))
@@ -72,6 +80,10 @@ struct LinkTrial {
             node.lostWrites = [.begin]
         case .lostStore:
             node.lostWrites = [.store]
+        case .closedPort:
+            node.closePort()
+        case .lostPeers:
+            node.peersUnreachableUntil = .infinity
         }
     }
 

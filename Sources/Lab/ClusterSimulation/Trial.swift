@@ -29,7 +29,7 @@ package struct Trial: Sendable {
         case fetches
         /// No storm, but planned renewals amid faults that cause no other rotation. See `RenewalTrial`.
         case renewals
-        /// No storm, but a lasting fault on the leader's link to Redis. See `LinkTrial`.
+        /// No storm, but a lasting fault on the leader's link to Redis or to its peers. See `LinkTrial`.
         case links
     }
 

@@ -41,6 +41,8 @@ package enum Notice: Hashable, Sendable {
         /// An operator asked it to step down.
         case requested
         case cannotFetch
+        /// No follower can reach it, so it gets no reports.
+        case unreachable
     }
 
     package struct FailedFetch: Hashable, Sendable {

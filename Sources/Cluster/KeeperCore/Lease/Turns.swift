@@ -39,8 +39,13 @@ struct Turns {
     func successor(after failures: some Collection<Failure>, among peers: [Member], at now: Instant) -> Member? {
         let due = peers.filter { peer in failures.contains { isTurnDue(for: peer, after: $0, at: now) } }
         // A peer that has only just led has probably failed too, so it goes last even if it has no fault.
-        let rested = due.filter { !hasJustLed($0, at: now) }
-        return preferred(among: rested) ?? due.min { lastTurnEnd(of: $0) < lastTurnEnd(of: $1) }
+        let rested = preferredExceptRecentLeaders(among: due, at: now)
+        return rested ?? due.min { lastTurnEnd(of: $0) < lastTurnEnd(of: $1) }
+    }
+
+    /// Like `preferred`, but ignores the peers that have just led.
+    func preferredExceptRecentLeaders(among peers: [Member], at now: Instant) -> Member? {
+        preferred(among: peers.filter { !hasJustLed($0, at: now) })
     }
 
     /// Of the peers with the fewest faults, the one that has waited longest.

@@ -150,6 +150,11 @@ extension Notice.Resignation {
                 en: "the node could not fetch, check or store a token, so another will try",
                 zh: "该节点无法获取、校验或保存 token，改由其他节点尝试"
             )
+        case .unreachable:
+            Localized(
+                en: "no follower could reach the node to forward reports of invalid tokens",
+                zh: "其他节点都连不上该节点，无法转发 token 失效的上报"
+            )
         }
     }
 }

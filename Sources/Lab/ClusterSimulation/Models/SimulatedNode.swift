@@ -82,6 +82,13 @@ final class SimulatedNode {
         canReachPeers && peer.canReachPeers && world.now >= blockedUntil[peer.name, default: 0]
     }
 
+    /// Keeps all peers from connecting to this node, which can still connect to them.
+    func closePort() {
+        for peer in world.nodes {
+            peer.blockedUntil[name] = .infinity
+        }
+    }
+
     /// Returns what `GET /token` would return, or nil for an error.
     func read(_ id: CredentialID) -> Reading? {
         guard case .token(let reading) = snapshot.read(id, at: now) else { return nil }
