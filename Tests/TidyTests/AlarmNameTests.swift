@@ -2,8 +2,8 @@ import TestSupport
 import Testing
 
 @Suite(.exclusive) struct AlarmNameTests {
-    /// `TokenExpiring` and `RedisUnreachable` already fire in these cases.
-    private static let alarmsWithoutRule = ["classic-expiring", "node-cannot-reach-redis"]
+    /// `TokenExpiring` already fires in this case.
+    private static let alarmsWithoutRule = ["classic-expiring"]
 
     @Test(arguments: ["docs", "docs/zh"])
     func `the sources, the runbook and the alert rules use the same names`(folder: String) throws {

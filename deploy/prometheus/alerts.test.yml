@@ -49,6 +49,7 @@ tests:
       - { series: 'wxkeeper_alarms{job="renewal-failing",kind="renewal-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="check-failing",kind="check-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="cut-off",kind="node-cannot-reach-redis"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_fault{job="degraded",fault="wechat"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_fault{job="not-allowed",fault="address"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="peer-unreachable",kind="peer-unreachable"}', values: '_x4 1x60' }
@@ -91,6 +92,7 @@ tests:
           - { labels: '{job="webhook-failing"}', value: 1 }
           - { labels: '{job="duplicate-node-name"}', value: 1 }
           - { labels: '{job="no-token"}', value: 1 }
+          - { labels: '{job="cut-off"}', value: 1 }
           - { labels: '{job="degraded"}', value: 1 }
           - { labels: '{job="not-allowed"}', value: 1 }
           - { labels: '{job="peer-unreachable"}', value: 1 }
@@ -115,6 +117,7 @@ tests:
           - { labels: '{alertname="WxkeeperRenewalFailing",job="renewal-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCheckFailing",job="check-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperExternalRotation",job="external-rotation",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperNodeCannotReachRedis",job="cut-off",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeCannotReachWeChat",job="degraded",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeAddressRejected",job="not-allowed",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperPeerUnreachable",job="peer-unreachable",severity="critical"}', value: 1 }

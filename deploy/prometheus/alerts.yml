@@ -189,6 +189,15 @@ groups:
           description: wxkeeper node list shows which. Read their logs, and check their memory limits.
           runbook: docs/guides/alarms.md
 
+      - alert: WxkeeperNodeCannotReachRedis
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="node-cannot-reach-redis"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A node cannot use Redis, but other nodes are working
+          description: wxkeeper status shows which. Run wxkeeper check --live on that node.
+          runbook: docs/guides/alarms.md
+
       - alert: WxkeeperNodeCannotReachWeChat
         expr: wxkeeper_fault{fault="wechat"} == 1
         for: 2m

@@ -36,6 +36,7 @@ package struct Node: Sendable {
     /// The last `StoreReply.server`, or nil before the store's first reply.
     private var server: UInt64?
     private var storeHealth = StoreHealth()
+    private var outageScope = OutageScope()
     private var reads = ReadQueue()
 
     /// When the pending tick was sent, or nil if there is none.
@@ -247,6 +248,9 @@ package struct Node: Sendable {
         state.defersToPeers = context.schedule.follows(.deferToBetterPeers) && detector.defersToPeers(in: view)
         state.wantsDiskCheck = detector.disk.isWanted(in: view)
         state.weChatFailure = detector.weChatFailure
+
+        outageScope.update(isFailing: storeHealth.tickError != nil, peers: view.peers, at: now)
+        state.isOutageLocal = outageScope.isLocal
 
         updateSituation()
     }
@@ -481,8 +485,7 @@ package struct Node: Sendable {
 
         // Read the record again, because the keeper has ignored the ticks that raced with its write.
         markUnread(id)
-        let reply = try? result.get()
-        credentials.update(id, &context) { keeper, context in keeper.handleReply(to: command, reply, &context) }
+        credentials.update(id, &context) { keeper, context in keeper.handleReply(to: command, result, &context) }
     }
 
     private mutating func tickEnded(_ tick: Tick, _ result: Result<StoreReply, StoreError>, isFromNewServer: Bool) {

@@ -111,7 +111,8 @@ package final class NodeService: Sendable {
             processDetails: processDetails,
             clock: clock
         )
-        ownStatus = OwnStatus(table: table, alarms: alarms, processDetails: processDetails)
+        let hasWebhook = configuration.alarms != nil
+        ownStatus = OwnStatus(table: table, alarms: alarms, processDetails: processDetails, hasWebhook: hasWebhook)
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))

@@ -46,6 +46,10 @@ package struct Alarm: Hashable, Sendable {
     ///
     /// No all-clear is sent for them in the meantime.
     package var hiddenSubjects: [Subject] = []
+    /// The subject of a milder alarm about the same problem.
+    ///
+    /// If the milder alarm is still waiting to be sent, this alarm inherits its start time.
+    package var escalates: Subject?
     /// The subject of the alarm that describes the root cause.
     ///
     /// A chat message that includes that alarm can omit this one.

@@ -37,6 +37,9 @@ import Testing
              "unreachablePeers": ["c"], "version": "0.1.0"}
             """
         try expectRoundTrip(of: Member.self, member)
+
+        let withWebhook = member.replacing(#""failingChecks""#, with: #""canSendAlarms": true, "failingChecks""#)
+        try expectRoundTrip(of: Member.self, withWebhook)
     }
 
     @Test func `the problem format is stable`() throws {
@@ -63,6 +66,13 @@ import Testing
              "triedBy": ["a", "b"]}
             """
         try expectRoundTrip(of: Record.self, record(failure: withNode))
+
+        let rejectedByRedis = """
+            {"contact": "untried", "isCheck": false, "isTokenDead": false,
+             "reason": {"announcementRejected": {"_0": {"redis": {"_0": "noPermission", "command": "ZADD"}}}},
+             "triedBy": []}
+            """
+        try expectRoundTrip(of: Record.self, record(failure: rejectedByRedis))
     }
 
     @Test(arguments: [
@@ -135,6 +145,7 @@ import Testing
     @Test(arguments: [
         #"{"tookLease": {"_1": "expired", "from": "b"}}"#,
         #"{"resigned": {"_0": "leaving"}}"#,
+        #"{"resigned": {"_0": "unreachable"}}"#,
         #"{"fetched": {"_0": "wx1", "_1": "forced", "lifetime": \#(second)}}"#,
         #"{"fetchFailed": {"_0": "wx1", "_1": "died-early", "_2": \#(failure), "retryAfter": \#(second)}}"#,
         #"{"diedEarly": {"isSingleNode": false}}"#,

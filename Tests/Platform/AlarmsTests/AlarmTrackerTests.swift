@@ -126,6 +126,33 @@ import Testing
         #expect(sent == ["60 raised no-leader", "160 raised redis-unreachable"])
     }
 
+    @Test func `an outage is raised in addition to one node's warning, and does not clear it`() {
+        let warning = ClusterAlarm.localOutage(node: NodeName("a"), cause: .timedOut)
+
+        let sent = messages(about: warning, replacedBy: .storeUnreachable(cause: .timedOut))
+
+        #expect(sent == ["60 raised node-cannot-reach-redis", "160 raised redis-unreachable"])
+    }
+
+    @Test func `an outage is raised when the warning that it replaces would have been`() {
+        let warning = ClusterAlarm.localOutage(node: NodeName("a"), cause: .timedOut)
+
+        let sent = messages { second in second < 45 ? [warning] : [.storeUnreachable(cause: .timedOut)] }
+
+        #expect(sent == ["60 raised redis-unreachable"])
+    }
+
+    @Test func `the leader reports a peer without Redis only if that peer cannot`() {
+        #expect(messagesAboutPeerWithoutRedis { _ in true } == [])
+        #expect(messagesAboutPeerWithoutRedis { _ in nil } == ["300 raised node-cannot-reach-redis"])
+    }
+
+    @Test func `the leader sends no all-clear when only the peer's webhook has recovered`() {
+        let sent = messagesAboutPeerWithoutRedis { second in second >= 400 }
+
+        #expect(sent == ["300 raised node-cannot-reach-redis"])
+    }
+
     @Test func `losing the token does not clear the ticket alarm`() {
         let sent = messages(about: .noToken(shopTicket, nil), replacedBy: noToken)
 
@@ -211,5 +238,20 @@ import Testing
     /// The messages sent when one alarm replaces another after 100 seconds.
     private func messages(about first: ClusterAlarm, replacedBy next: ClusterAlarm) -> [String] {
         messages { second in second < 100 ? [first] : [next] }
+    }
+
+    private func messagesAboutPeerWithoutRedis(canSendAlarms: (_ second: Int) -> Bool?) -> [String] {
+        var leader = MemberStatus(Member(name: NodeName("a"), incarnation: 1, address: ""), state: .up)
+        leader.hasHeartbeat = true
+        var peer = MemberStatus(Member(name: NodeName("b"), incarnation: 2, address: ""), state: .up)
+        peer.member.faults = [.redis]
+        var node = NodeState(me: leader.member)
+        var source = MemberAlarms()
+
+        return messages(posted: { second in
+            peer.member.canSendAlarms = canSendAlarms(second)
+            node.view = ClusterView(of: leader.name, members: [leader, peer])
+            return source.alarms(for: node, at: Instant(.seconds(second))).shared.filter { !$0.isConsoleOnly }
+        })
     }
 }

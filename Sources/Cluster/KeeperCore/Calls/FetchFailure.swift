@@ -31,6 +31,8 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         ///
         /// See rule 1 of `CallGuard`.
         case lateAnnouncement
+        /// The store replied to the call's announcement with an error.
+        case announcementRejected(StoreRejection)
         /// No replica acknowledged the call's announcement.
         case notReplicated
         /// Redis does not allow `WAIT`, so the announcement cannot be confirmed.
@@ -85,7 +87,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case .rejected(let error): error.kind != .quotaExhausted && error.kind != .rateLimited
         case .unexpectedResponse, .proxyRejected, .unreachable, .tlsFailed, .noResponse: true
         // This node may have a slower link to Redis than its peers, or log in as a different user.
-        case .notReplicated, .waitDenied: true
+        case .announcementRejected, .notReplicated, .waitDenied: true
         // If `begin` keeps getting no reply, the turn ends through `Replication.failingSince`.
         case .lateAnnouncement: false
         case .needsStore, .otherAccount, .appRemoved: false
@@ -111,8 +113,8 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case .unreachable: .unreachable(detail: nil)
         case .tlsFailed: .tlsFailed(detail: nil)
         case .noResponse: .noResponse(detail: nil)
-        case .proxyRejected, .lateAnnouncement, .notReplicated, .waitDenied, .needsStore, .otherAccount, .appRemoved:
-            reason
+        case .lateAnnouncement, .announcementRejected, .notReplicated, .waitDenied: reason
+        case .proxyRejected, .needsStore, .otherAccount, .appRemoved: reason
         }
     }
 }

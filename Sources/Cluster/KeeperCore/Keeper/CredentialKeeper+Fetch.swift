@@ -63,15 +63,10 @@ extension CredentialKeeper {
 
     /// Calls WeChat if `begin` succeeded in time.
     ///
-    /// `reply` is nil if the store did not reply. This is the last check before a rotating call. The record must show
-    /// our call as the open one, a replica must have acknowledged it (if required), and `CallGuard` must confirm that
-    /// the call will still end within W.
-    mutating func announcementEnded(_ fetch: Fetch, _ reply: StoreReply?, _ context: inout NodeContext) {
-        guard let reply else {
-            retry.recordLateAnnouncement()
-            return
-        }
-        // The store rejects `begin` if the record or the lease has changed. The next plan starts from the new state.
+    /// This is the last check before a rotating call. The record must show our call as the open one, a replica must
+    /// have acknowledged it (if required), and `CallGuard` must confirm that the call will still end within W.
+    mutating func announcementEnded(_ fetch: Fetch, _ reply: StoreReply, _ context: inout NodeContext) {
+        // The store ignores `begin` if the record or the lease has changed. The next plan starts from the new state.
         guard let callID = fetch.callID, replication.callGuard.revision?.call == callID else { return }
 
         if let denial = reply.waitDenial {
@@ -83,6 +78,17 @@ extension CredentialKeeper {
         } else {
             retry.recordLateAnnouncement()
             close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)
+        }
+    }
+
+    /// Records why `begin` failed.
+    ///
+    /// A rejected call is closed like any unsent one, because a script that fails halfway keeps its writes.
+    mutating func announcementFailed(_ fetch: Fetch, _ error: StoreError, _ context: inout NodeContext) {
+        if let rejection = error.rejection {
+            callEnded(fetch, .notSent(FetchFailure(.announcementRejected(rejection))), &context)
+        } else {
+            retry.recordLateAnnouncement()
         }
     }
 

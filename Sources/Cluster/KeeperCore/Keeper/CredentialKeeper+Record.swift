@@ -42,20 +42,26 @@ extension CredentialKeeper {
         context.send(command)
     }
 
-    /// Handles the store's reply to a write.
-    ///
-    /// `reply` is nil if the write failed or timed out.
-    mutating func handleReply(to command: StoreCommand, _ reply: StoreReply?, _ context: inout NodeContext) {
+    /// Handles the store's reply to a write, or the lack of one.
+    mutating func handleReply(
+        to command: StoreCommand,
+        _ result: Result<StoreReply, StoreError>,
+        _ context: inout NodeContext
+    ) {
+        let reply = try? result.get()
         let finished = activity
         activity = .idle
         replication.writeEnded(hasReply: reply != nil, at: context.now)
 
         switch finished {
         case .announcing(let fetch):
-            if let reply {
+            switch result {
+            case .success(let reply):
                 observe(RecordReading(afterWrite: reply, sentAt: fetch.startedAt), context)
+                announcementEnded(fetch, reply, &context)
+            case .failure(let error):
+                announcementFailed(fetch, error, &context)
             }
-            announcementEnded(fetch, reply, &context)
         case .writing(let sentAt, _):
             if let reply {
                 handleWriteReply(command, RecordReading(afterWrite: reply, sentAt: sentAt), &context)

@@ -171,6 +171,7 @@ struct CredentialKeeper {
             trust: liveness.trust(context.schedule),
             lastFailure: retry.lastFailure,
             nextAttempt: nextAttempt(context),
+            storeRejection: isNeeded(context) ? retry.storeRejection : nil,
             plannedRotation: plannedRotation(context.schedule),
             firstFetchedAt: firstFetchedAt,
             rotations: limiter.rotations,

@@ -31,6 +31,10 @@ package struct Member: Hashable, Codable, Sendable {
     ///
     /// The shell encodes them, and the core passes them on unchanged.
     package var problems: [String] = []
+    /// Whether it has a webhook that is not known to fail.
+    ///
+    /// Set by the shell, and nil in older versions.
+    package var canSendAlarms: Bool?
     /// When the node ticked, on the store's clock.
     ///
     /// It is coarse so that one encrypted value can be reused for many ticks.

@@ -6,6 +6,8 @@ package enum ClusterAlarm: Hashable, Sendable {
     /// The cause is nil until the first command has failed.
     case storeUnreachable(cause: StoreError?)
     case storeRejecting(StoreRejection)
+    /// This node cannot reach the store or is rejected by it, but other nodes are working.
+    case localOutage(node: NodeName, cause: StoreError)
     /// A single node cannot use its disk. Nil means that the disk is too slow.
     case stateFile(StoreRejection?)
     /// The store holds something that was written without this cluster's secret.
@@ -41,6 +43,7 @@ package enum ClusterAlarm: Hashable, Sendable {
         case noLeader = "no-leader"
         case noToken = "no-token"
         case classicExpiring = "classic-expiring"
+        case localOutage = "node-cannot-reach-redis"
         case duplicateNodeName = "duplicate-node-name"
         case nodesDiffer = "nodes-differ"
         case stopped = "credentials-rejected"
@@ -55,6 +58,7 @@ package enum ClusterAlarm: Hashable, Sendable {
         case .notReady: .notReady
         case .storeUnreachable: .storeUnreachable
         case .storeRejecting: .storeRejecting
+        case .localOutage: .localOutage
         case .stateFile: .stateFile
         case .foreignData: .foreignData
         case .noLeader: .noLeader

@@ -37,6 +37,8 @@ package struct CredentialState: Equatable, Sendable {
     /// A follower knows this only after WeChat has rejected a call.
     package var nextAttempt: Instant?
 
+    /// The store's error for this node's last announcement, until some node has fetched the credential.
+    var storeRejection: StoreRejection?
     /// Nil unless `credential` is a classic token.
     var plannedRotation: PlannedRotation?
     /// When the credential replaced the previous one.
@@ -168,9 +170,9 @@ package struct CredentialState: Equatable, Sendable {
         )
     }
 
-    func alarms(isSingleNode: Bool, at now: Instant) -> [ClusterAlarm] {
+    func alarms(isSingleNode: Bool, isOutageLocal: Bool, at now: Instant) -> [ClusterAlarm] {
         var alarms: [ClusterAlarm] = []
-        let waitsForRedis = policy.fetchRotates && isStoreUnavailable && !isSingleNode
+        let waitsForRedis = policy.fetchRotates && isStoreUnavailable && !isSingleNode && !isOutageLocal
         if !isUsable(at: now) {
             alarms.append(.noToken(id, waitsForRedis ? FetchFailure(.needsStore) : reasonForNoToken))
         } else if let credential, waitsForRedis {

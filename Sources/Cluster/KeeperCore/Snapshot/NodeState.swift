@@ -47,6 +47,8 @@ package struct NodeState: Sendable {
     package var isStoreReachable = false
     var storeRejection: StoreRejection?
     var tickError: StoreError?
+    /// See `OutageScope.isLocal`.
+    var isOutageLocal = false
     /// When the `foreignData` alarm clears.
     var foreignDataUntil = Instant.origin
 

@@ -232,7 +232,7 @@ package struct Snapshot: Sendable {
             // A ticket cannot be fetched without its app's token, and one alarm is enough for both.
             if let parent = id.parent, credentials[parent]?.isUsable(at: now) == false { continue }
 
-            let alarms = state.alarms(isSingleNode: isSingleNode, at: now)
+            let alarms = state.alarms(isSingleNode: isSingleNode, isOutageLocal: node.isOutageLocal, at: now)
             if !alarms.isEmpty {
                 alarmsByID[id] = alarms
             }
@@ -241,11 +241,18 @@ package struct Snapshot: Sendable {
     }
 
     private func storeOrLeaseAlarm(at now: Instant) -> ClusterAlarm? {
+        if node.isOutageLocal, let error = node.tickError {
+            return .localOutage(node: node.me.name, cause: error)
+        }
         if let rejection = node.storeRejection {
             return isSingleNode ? .stateFile(rejection) : .storeRejecting(rejection)
         }
         if !node.isStoreReachable {
             return isSingleNode ? .stateFile(nil) : .storeUnreachable(cause: node.tickError)
+        }
+        // `node.storeRejection` clears after a handover, but only because a follower announces nothing.
+        if !isSingleNode, let rejection = credentials.values.compactMap(\.storeRejection).first {
+            return .storeRejecting(rejection)
         }
         return node.leader(at: now) == nil ? .noLeader : nil
     }

@@ -15,12 +15,17 @@ extension Alarm {
         case .notReady, .stateFile, .noLeader, .classicExpiring:
             break
         case .storeUnreachable:
-            hiddenSubjects = [Subject(.noLeader)]
+            hiddenSubjects = [Subject(.noLeader), Subject(.localOutage)]
+            escalates = Subject(.localOutage)
         case .storeRejecting(let rejection):
-            hiddenSubjects = [Subject(.noLeader)]
+            hiddenSubjects = [Subject(.noLeader), Subject(.localOutage)]
+            escalates = Subject(.localOutage)
             remedy = String(describing: rejection.redisReason)
         case .foreignData:
             isUrgent = true
+            isLogged = true
+        case .localOutage:
+            // Do not hide the outage alarm: if one was sent, it needs its all-clear.
             isLogged = true
         case .duplicateNodeName, .nodesDiffer:
             isLogged = true

@@ -40,6 +40,8 @@ final class NodeAlarms: Sendable {
         return Diagnosis(snapshot, at: clock.now, addressRejections: rejections.map(\.alarm), posted: posted)
     }
 
+    var isWebhookFailing: Bool { board.all.own.contains(where: \.isWebhookFailure) }
+
     /// The value of `Member.problems`: as many of this node's own alarms as fit.
     ///
     /// The most serious alarm from each topic is included first, followed by the rest.

@@ -21,6 +21,10 @@ struct MemberAlarms {
 
     /// Timed by this process, because `MemberStatus.silence` grows when the store's clock jumps.
     private var absentSince: [Incarnation: Instant] = [:]
+    /// The absent members whose alarm has gone beyond the console.
+    ///
+    /// Taking it back would send a false all-clear.
+    private var reported: Set<Incarnation> = []
 
     mutating func alarms(for node: NodeState, at now: Instant) -> AlarmBoard.Alarms {
         let shared = Self.crashAlarms(node.view.members) + absenceAlarms(node, at: now)
@@ -45,23 +49,32 @@ struct MemberAlarms {
         let isOutage = node.isStoreUnavailable || running.allSatisfy { $0.member.faults.contains(.redis) }
         let previous = absentSince
         absentSince = [:]
+        reported.formIntersection(previous.keys)
 
         var alarms: [Alarm] = []
         for status in members.sorted(by: { $0.silence > $1.silence }) {
-            let lacksStore = !status.hasHeartbeat || status.member.faults.contains(.redis)
+            let hasRedisFault = status.member.faults.contains(.redis)
+            let lacksStore = !status.hasHeartbeat || hasRedisFault
             let message: Message
+            var isSentByMember = false
             if status.state != .up {
                 message = .nodeMissing(status, upCount: running.count, of: members.count)
             } else if lacksStore, !isOutage {
                 message = .nodeLacksRedis(status.name)
+                isSentByMember = hasRedisFault && status.member.canSendAlarms == true
             } else {
                 continue
             }
 
-            let since = previous[status.member.incarnation] ?? now
-            absentSince[status.member.incarnation] = since
+            let incarnation = status.member.incarnation
+            let since = previous[incarnation] ?? now
+            absentSince[incarnation] = since
+            if now - since >= Self.allowedAbsence, !isSentByMember {
+                reported.insert(incarnation)
+            }
+
             var alarm = Alarm(message, name: status.name.rawValue)
-            alarm.isConsoleOnly = now - since < Self.allowedAbsence
+            alarm.isConsoleOnly = !reported.contains(incarnation)
             alarms.append(alarm)
         }
         return Array(alarms.prefix(Self.maxAbsenceAlarms))

@@ -5,11 +5,13 @@ struct OwnStatus: Sendable {
     let table: ReadTable
     let alarms: NodeAlarms
     let processDetails: ProcessDetails
+    let hasWebhook: Bool
 
     func completing(_ status: Member) -> Member {
         var status = status
         processDetails.fillIn(&status)
         status.problems = alarms.forHeartbeat
+        status.canSendAlarms = hasWebhook && !alarms.isWebhookFailing
         status.isReady = table.isReady
         status.hasToken = table.hasToken
         return status

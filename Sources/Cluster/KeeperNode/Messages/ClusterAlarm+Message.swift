@@ -19,6 +19,8 @@ extension ClusterAlarm {
             .redisUnreachable(cause: cause?.message)
         case .storeRejecting(let rejection):
             rejection.message
+        case .localOutage(let node, let cause):
+            .localOutage(on: node, because: cause)
         case .stateFile(let rejection):
             rejection?.message ?? .diskSlow
         case .foreignData:

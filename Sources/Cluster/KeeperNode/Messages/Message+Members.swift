@@ -1,5 +1,6 @@
 import KeeperCore
 import Localization
+import Storage
 import WeChatAPI
 
 extension Message {
@@ -30,6 +31,23 @@ extension Message {
                 en: "run `wxkeeper check --live --config FILE` on that node, and check its cluster.redis",
                 zh: "请在该节点上运行 `wxkeeper check --live --config FILE`，并确认它的 cluster.redis 与其他节点一致"
             )
+        )
+    }
+
+    static func localOutage(on node: NodeName, because error: StoreError) -> Message {
+        Message(
+            code: "node-cannot-reach-redis",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) cannot use Redis (\(error.message)), but other nodes are working",
+                zh: "节点 \(node) 无法使用 Redis（\(error.message)），其他节点工作正常"
+            ),
+            advice: Localized(
+                en: "run `wxkeeper check --live --config FILE` on that node, and check its network and cluster.redis",
+                zh: "请在该节点上运行 `wxkeeper check --live --config FILE`，并检查其网络和 cluster.redis 配置"
+            ),
+            // The advice for a failed connection would be to repair Redis, which is working.
+            cause: error.rejection?.message
         )
     }
 

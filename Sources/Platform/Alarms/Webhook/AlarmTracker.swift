@@ -104,7 +104,7 @@ struct AlarmTracker {
             entries[alarm.subject]?.lastSeen = now
         }
         for (position, alarm) in alarms.enumerated() {
-            var entry = entries[alarm.subject] ?? Entry(alarm: alarm, firstSeen: now, lastSeen: now)
+            var entry = entries[alarm.subject] ?? newEntry(for: alarm, at: now)
             entry.alarm = alarm
             entry.position = position
             entry.lastSeen = now
@@ -112,6 +112,13 @@ struct AlarmTracker {
         }
         // Drop alarms that ended before they were sent.
         entries = entries.filter { _, entry in entry.needsAllClear || now - entry.lastSeen < Self.maxGap }
+    }
+
+    private func newEntry(for alarm: Alarm, at now: Instant) -> Entry {
+        if let subject = alarm.escalates, let milder = entries[subject], !milder.needsAllClear {
+            return Entry(alarm: alarm, firstSeen: milder.firstSeen, lastSeen: now)
+        }
+        return Entry(alarm: alarm, firstSeen: now, lastSeen: now)
     }
 
     /// Returns the state to report for an alarm now, or nil if no report is due.

@@ -137,7 +137,7 @@ extension FetchFailure {
             )
         case .notReplicated:
             StoreRejection.redis(.notReplicated).message
-        case .waitDenied(let rejection):
+        case .announcementRejected(let rejection), .waitDenied(let rejection):
             rejection.message
         case .needsStore:
             Message(

@@ -84,6 +84,22 @@ import WeChatSimulator
         }
     }
 
+    @Test func `an app's failure names the error with which Redis rejects its announcement`() async throws {
+        try await withCluster {
+            $0.apps = [LabApp(classic, .classic)]
+        } do: { cluster in
+            let revoked = try #require(cluster.wechat.token(of: classic))
+            try await cluster.redis.run("ACL", "SETUSER", "default", "-zadd")
+            cluster.wechat.revoke(classic)
+            try await cluster.front.report(revoked, of: classic)
+
+            try await cluster.waitUntilAllNodesShow("no valid token: the Redis user lacks permission")
+
+            try await cluster.redis.run("ACL", "SETUSER", "default", "+zadd")
+            try await cluster.token(of: classic, after: revoked)
+        }
+    }
+
     @Test func `a changed Redis password is reported, and no read fails`() async throws {
         try await withCluster { cluster in
             await cluster.expectNoClientImpact {

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Tests a leader whose commands still reach Redis, so that its lease does not expire.
+/// Tests a node whose commands reach Redis slowly, so that its heartbeats continue and its lease does not expire.
 @Suite(.throttled) struct SlowLinkTests {
     /// Commands time out after 0.5 s, and each step of connecting after 1 s.
     @Test func `another node repairs a classic token if the leader's replies come too late`() async throws {
@@ -31,6 +31,23 @@ import WeChatSimulator
             try await cluster.recover()
 
             try await expectRepairByAnotherNode(in: cluster, leaderRoundTrip: .milliseconds(600))
+        }
+    }
+
+    @Test func `a node whose link is too slow says that the others are working`() async throws {
+        try await withCluster {
+            $0.leaseTTL = .seconds(3)
+            $0.apps = [LabApp(classic, .classic)]
+            $0.relays = [.redis]
+        } do: { cluster in
+            let slowNode = try await cluster.follower()
+            try slowNode.relay(.redis).slowDown(toRoundTrip: .milliseconds(700))
+
+            try await eventually("the node shows one warning", every: .milliseconds(250)) {
+                let status = try await slowNode.http.get("/status")
+                let warningCount = status.text.ranges(of: "node-cannot-reach-redis").count
+                return warningCount == 1 && status["summary"]?.hasSuffix("other nodes are working") == true
+            }
         }
     }
 

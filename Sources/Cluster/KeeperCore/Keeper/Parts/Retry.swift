@@ -19,10 +19,10 @@ struct Retry {
         case untried, retrying, failed
     }
 
-    /// Limits the back-off to four seconds while no replica acknowledges the call.
+    /// Limits the back-off to four seconds while the store rejects the announcement or no replica acknowledges it.
     ///
-    /// Those attempts never reach WeChat, and a replica that is synchronizing can be ready at any moment.
-    private static let maxReplicaBackoffSteps = 3
+    /// Those attempts never reach WeChat, and the store or a synchronizing replica can be ready at any moment.
+    private static let maxStoreBackoffSteps = 3
 
     /// The current unresolved failure.
     ///
@@ -68,6 +68,13 @@ struct Retry {
 
     var isFailing: Bool { lastFailure != nil }
 
+    /// The store's error, if it rejected the announcement of our last call and that call was needed.
+    var storeRejection: StoreRejection? {
+        guard let backoff, backoff.wasNeeded else { return nil }
+        guard case .announcementRejected(let rejection) = backoff.failure.reason else { return nil }
+        return rejection
+    }
+
     // MARK: Our own calls
 
     mutating func callEnded(startedAt start: Instant) {
@@ -84,7 +91,11 @@ struct Retry {
         _ schedule: Schedule
     ) -> Duration {
         let count = failureCount + 1
-        let steps = failure.reason == .notReplicated ? min(count, Self.maxReplicaBackoffSteps) : count
+        let steps =
+            switch failure.reason {
+            case .announcementRejected, .notReplicated: min(count, Self.maxStoreBackoffSteps)
+            default: count
+            }
         return schedule.pause(after: reaction ?? .backOff, failures: steps, jitter: jitter)
     }
 
