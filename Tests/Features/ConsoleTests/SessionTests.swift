@@ -18,9 +18,10 @@ import Testing
             let (cookie, proof) = try await logIn(as: "root", at: node)
 
             #expect(try await node.get("/status", headers: [proof, cookie])["client"] == "root")
-            for target in ["/token?appid=wx1", "/jssdk/config?appid=wx1&url=x", "/cgi-bin/menu/get?from_appid=wx1"] {
+            for target in ["/token?appid=wx1", "/jssdk/config?appid=wx1&url=x"] {
                 #expect(try await node.get(target, headers: [proof, cookie]).status == 401, "\(target)")
             }
+            #expect(try await node.get("/cgi-bin/menu/get?from_appid=wx1", headers: [proof, cookie]).errcode == 41001)
             let refreshed = try await node.post(
                 "/operate/refresh",
                 #"{"appid":"wx1"}"#,
