@@ -27,7 +27,7 @@ package struct Alarm: Hashable, Sendable {
     /// Alarms about different apps are reported together if their kinds and messages are equal.
     package private(set) var message: Message
 
-    /// Whether the alarm is sent to the webhook immediately, rather than after it has lasted for a minute.
+    /// Whether the alarm is sent to the webhook immediately, rather than once it adds up to a minute.
     package var isUrgent: Bool
     /// How often the alarm is resent to the webhook while it is active.
     package var reminderInterval = Duration.seconds(3600)
@@ -46,10 +46,6 @@ package struct Alarm: Hashable, Sendable {
     ///
     /// No all-clear is sent for them in the meantime.
     package var hiddenSubjects: [Subject] = []
-    /// The subject of a milder alarm about the same problem.
-    ///
-    /// If the milder alarm is still waiting to be sent, this alarm inherits its start time.
-    package var escalates: Subject?
     /// The subject of the alarm that describes the root cause.
     ///
     /// A chat message that includes that alarm can omit this one.

@@ -24,8 +24,6 @@ package struct AlarmMonitor: Sendable {
         }
     }
 
-    private static let period = Duration.seconds(2)
-
     private let directory: CurrentDirectory
     /// Nil if no webhook is configured.
     private let sender: AlarmSender?
@@ -46,7 +44,7 @@ package struct AlarmMonitor: Sendable {
         var tracker = AlarmTracker()
         var loggedSubjects: Set<Alarm.Subject> = []
 
-        while await Task.pause(for: Self.period), let observation = observe() {
+        while await Task.pause(for: AlarmTracker.checkPeriod), let observation = observe() {
             let loggable = observation.alarms.filter(\.isLogged)
             for alarm in loggable where !loggedSubjects.contains(alarm.subject) {
                 logger.log(alarm.message, metadata: directory.logMetadata(for: alarm.credentialID))

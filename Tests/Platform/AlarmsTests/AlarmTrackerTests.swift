@@ -23,10 +23,22 @@ import Testing
         #expect(sent == ["60 raised no-token", "3660 ongoing no-token", "4060 cleared no-token"])
     }
 
-    @Test func `an alarm that clears within a minute is not sent`() {
-        let sent = messages { second in second % 100 < 50 ? [noToken] : [] }
+    @Test func `an alarm that is over within a minute is neither raised nor cleared`() {
+        let sent = messages { second in second % 120 < 50 ? [noToken] : [] }
 
         #expect(sent.isEmpty)
+    }
+
+    @Test func `short outages add up, and are cleared once`() {
+        let sent = messages { second in second < 300 && second % 60 < 30 ? [noToken] : [] }
+
+        #expect(sent == ["130 raised no-token", "325 cleared no-token"])
+    }
+
+    @Test func `outages add up even if each is seen by only one check`() {
+        let sent = messages(until: 900) { second in second.isMultiple(of: 20) ? [noToken] : [] }
+
+        #expect(sent == ["600 raised no-token"])
     }
 
     @Test func `a flapping alarm is raised once`() {
@@ -120,6 +132,12 @@ import Testing
         #expect(sent == ["0 raised credentials-rejected"])
     }
 
+    @Test func `the time under another leader counts towards the minute`() {
+        let sent = messages(following: 10..<50) { _ in [noToken] }
+
+        #expect(sent == ["60 raised no-token"])
+    }
+
     @Test func `losing the store does not clear the no-leader alarm`() {
         let sent = messages(about: .noLeader, replacedBy: .storeUnreachable(cause: nil))
 
@@ -134,12 +152,12 @@ import Testing
         #expect(sent == ["60 raised node-cannot-reach-redis", "160 raised redis-unreachable"])
     }
 
-    @Test func `an outage is raised when the warning that it replaces would have been`() {
+    @Test func `a warning and an outage that take turns are both raised`() {
         let warning = ClusterAlarm.localOutage(node: NodeName("a"), cause: .timedOut)
 
-        let sent = messages { second in second < 45 ? [warning] : [.storeUnreachable(cause: .timedOut)] }
+        let sent = messages { second in second % 60 < 40 ? [warning] : [.storeUnreachable(cause: .timedOut)] }
 
-        #expect(sent == ["60 raised redis-unreachable"])
+        #expect(sent == ["85 raised node-cannot-reach-redis", "230 raised redis-unreachable"])
     }
 
     @Test func `the leader reports a peer without Redis only if that peer cannot`() {

@@ -16,10 +16,8 @@ extension Alarm {
             break
         case .storeUnreachable:
             hiddenSubjects = [Subject(.noLeader), Subject(.localOutage)]
-            escalates = Subject(.localOutage)
         case .storeRejecting(let rejection):
             hiddenSubjects = [Subject(.noLeader), Subject(.localOutage)]
-            escalates = Subject(.localOutage)
             remedy = String(describing: rejection.redisReason)
         case .foreignData:
             isUrgent = true

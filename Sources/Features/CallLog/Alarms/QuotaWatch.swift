@@ -31,8 +31,8 @@ struct QuotaWatch {
 
     /// How long a rate limit alarm stays active after a rejection.
     ///
-    /// Alarms are sent to the webhook after a minute, ignoring short gaps. This duration is slightly shorter, so
-    /// sustained rejections trigger the webhook but a single burst does not.
+    /// An alarm is sent to the webhook once it adds up to a minute. This duration is slightly shorter, so a single
+    /// burst is not sent, but repeated ones are.
     private static let rateLimitAlarmDuration = Duration.seconds(50)
     /// Older rejections are ignored when we first see them, because the log may have dropped a later success.
     private static let maxRejectionAge = Duration.seconds(600)

@@ -2,16 +2,16 @@ import KeeperCore
 
 /// Decides which alarms go to the webhook, and when.
 ///
-/// An alarm is sent once it has lasted for `debounceInterval`, again at its reminder interval, and once more when it
-/// clears.
+/// An alarm is sent once the time for which it was present adds up to `debounceInterval`, again at its reminder
+/// interval, and once more when it is over.
 struct AlarmTracker {
-    /// How long an alarm must be present before it is raised, or absent before it is cleared.
+    /// The time between two calls of `due`.
+    static let checkPeriod = Duration.seconds(2)
+    /// How long an alarm must be present in total before it is raised, or absent without a break before it is over.
     ///
     /// A takeover or a Redis restart finishes within this time.
     static let debounceInterval = Duration.seconds(60)
-    /// How long an alarm can be absent without restarting `debounceInterval`.
-    ///
-    /// Without this tolerance, intermittent Redis failures would never be reported.
+    /// An alarm that returns within this time counts as present throughout.
     private static let maxGap = Duration.seconds(15)
 
     /// The state of one subject's alarm.
@@ -20,11 +20,22 @@ struct AlarmTracker {
         var alarm: Alarm
         /// The alarm's index in the last list that contained it.
         var position = 0
-        let firstSeen: Instant
+        var timePresent = Duration.zero
         var lastSeen: Instant
         var lastDelivery: Delivery?
         /// This is set even if sending fails, because a message that timed out may still have arrived.
         var needsAllClear = false
+
+        /// Adds the time since the alarm was last seen.
+        ///
+        /// After a long gap, it adds one `checkPeriod`, so that faults that only a single check sees still add up.
+        mutating func recordPresence(at now: Instant) {
+            let gap = now - lastSeen
+            timePresent += gap < maxGap ? gap : checkPeriod
+            lastSeen = now
+        }
+
+        func isOver(at now: Instant) -> Bool { now - lastSeen >= debounceInterval }
     }
 
     private struct Delivery {
@@ -101,31 +112,24 @@ struct AlarmTracker {
 
     private mutating func updateEntries(_ alarms: [Alarm], reportedElsewhere: [Alarm], at now: Instant) {
         for alarm in reportedElsewhere {
-            entries[alarm.subject]?.lastSeen = now
+            entries[alarm.subject]?.recordPresence(at: now)
         }
         for (position, alarm) in alarms.enumerated() {
-            var entry = entries[alarm.subject] ?? newEntry(for: alarm, at: now)
+            var entry = entries[alarm.subject] ?? Entry(alarm: alarm, lastSeen: now)
             entry.alarm = alarm
             entry.position = position
-            entry.lastSeen = now
+            entry.recordPresence(at: now)
             entries[alarm.subject] = entry
         }
-        // Drop alarms that ended before they were sent.
-        entries = entries.filter { _, entry in entry.needsAllClear || now - entry.lastSeen < Self.maxGap }
-    }
-
-    private func newEntry(for alarm: Alarm, at now: Instant) -> Entry {
-        if let subject = alarm.escalates, let milder = entries[subject], !milder.needsAllClear {
-            return Entry(alarm: alarm, firstSeen: milder.firstSeen, lastSeen: now)
-        }
-        return Entry(alarm: alarm, firstSeen: now, lastSeen: now)
+        // Drop alarms that are over and were never sent, so that they get no all-clear.
+        entries = entries.filter { _, entry in entry.needsAllClear || !entry.isOver(at: now) }
     }
 
     /// Returns the state to report for an alarm now, or nil if no report is due.
     private func dueState(of entry: Entry, at now: Instant) -> AlarmReport.State? {
         let isGone = entry.lastSeen < now
         if isGone {
-            return now - entry.lastSeen >= Self.debounceInterval ? .cleared : nil
+            return entry.isOver(at: now) ? .cleared : nil
         }
 
         let hasNewRemedy = entry.alarm.remedy != nil && entry.alarm.remedy != entry.lastDelivery?.remedy
@@ -133,7 +137,7 @@ struct AlarmTracker {
             return now - delivery.sentAt >= entry.alarm.reminderInterval ? .ongoing : nil
         }
 
-        let isPastDebounce = now - entry.firstSeen >= Self.debounceInterval
+        let isPastDebounce = entry.timePresent >= Self.debounceInterval
         return entry.alarm.isUrgent || isPastDebounce ? .raised : nil
     }
 }
