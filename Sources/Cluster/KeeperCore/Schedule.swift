@@ -217,6 +217,11 @@ package struct Schedule: Equatable, Sendable {
         }
     }
 
+    /// When a classic token is overdue: with 40 % of its lifetime left (48 minutes).
+    ///
+    /// Its renewal is due with 45 to 55 % left, so by then every node should have the new token.
+    static func overdueTime(ofClassic token: Credential) -> Instant { token.expiresAt - token.lifetime.scaled(by: 0.4) }
+
     /// How soon to ask again when a credential is due and WeChat still returns it: 20 s, or 5 minutes for a ticket.
     func pollPause(for credential: Credential) -> Duration {
         let pause: Duration =

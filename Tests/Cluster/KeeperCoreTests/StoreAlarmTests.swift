@@ -4,7 +4,7 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// Tests whether a node that loses Redis reports an outage, or a problem of its own.
+/// Tests what operators and callers are told when a node loses Redis, or Redis rejects its writes.
 @Suite(.exclusive) struct StoreAlarmTests {
     private let outage = ["redis-unreachable", "classic-expiring"]
     private let warning = ["node-cannot-reach-redis"]
@@ -19,6 +19,29 @@ import Testing
         cluster.run(for: 120, every: 1) { #expect(cluster.alarms.map(\.rawValue) == warning) }
     }
 
+    @Test func `a node without Redis raises nothing critical while its peers renew the token`() {
+        let cluster = SimulatedCluster()
+        cluster.follower.redisUnreachableUntil = .infinity
+        cluster.run(for: 10)
+
+        cluster.run(for: 2 * 7200, every: 10) { #expect(cluster.alarms.map(\.rawValue) == warning) }
+    }
+
+    @Test func `a node without Redis announces the deadline once no peer has renewed the token`() {
+        let cluster = SimulatedCluster()
+        let cutOff = cluster.follower
+        cutOff.redisUnreachableUntil = .infinity
+        for peer in cluster.running where peer !== cutOff {
+            peer.weChatFailure = .timeout
+        }
+
+        cluster.run(for: 0.58 * 7200)
+        #expect(cutOff.alarmNames == warning)
+
+        cluster.run(for: 0.03 * 7200)
+        #expect(cutOff.alarmNames == warning + ["classic-expiring"])
+    }
+
     @Test func `a node that keeps losing Redis for a moment reports no outage`() {
         let cluster = SimulatedCluster()
         let flapping = cluster.follower
@@ -29,6 +52,18 @@ import Testing
             flapping.redisUnreachableUntil = cluster.world.now + 1
             cluster.run(for: 2, every: 0.1) { seen.formUnion(flapping.alarmNames) }
         }
+        #expect(seen == Set(warning))
+    }
+
+    @Test func `a node that loses Redis again within a minute reports no outage`() {
+        let cluster = SimulatedCluster()
+        let flapping = cluster.follower
+        flapping.redisUnreachableUntil = cluster.world.now + 10
+        cluster.run(for: 60)
+
+        var seen: Set<String> = []
+        flapping.redisUnreachableUntil = cluster.world.now + 10
+        cluster.run(for: 20, every: 0.1) { seen.formUnion(flapping.alarmNames) }
         #expect(seen == Set(warning))
     }
 
@@ -53,16 +88,87 @@ import Testing
         #expect(cluster.time { cutOff.alarmNames == outage } < 3)
     }
 
-    @Test func `no node says that others are working when Redis fails for all, however often`() {
+    @Test(arguments: [10.0, 40.0])
+    func `no node says that others are working when Redis fails for all, however often`(period: Double) {
         let cluster = SimulatedCluster()
 
         var seen: Set<String> = []
         for _ in 1...20 {
             cluster.world.redis.downUntil = cluster.world.now + 5
-            cluster.run(for: 10, every: 0.1) { seen.formUnion(cluster.alarms.map(\.rawValue)) }
+            cluster.run(for: period, every: 0.1) { seen.formUnion(cluster.alarms.map(\.rawValue)) }
         }
         #expect(seen.isSuperset(of: outage))
         #expect(seen.isDisjoint(with: warning))
+    }
+
+    // MARK: Rejected announcements
+
+    @Test func `a rejection of one second fails no report`() {
+        let cluster = SimulatedCluster()
+        cluster.world.weChat.revoke(.classic)
+        cluster.world.redis.outOfMemoryUntil = cluster.world.now + 1.2
+
+        #expect(cluster.reportCurrentToken() == .refreshed)
+        #expect(cluster.failedFetches == 0)
+    }
+
+    @Test func `a rejection of one second fails no forced refresh, and leaves no alarm`() {
+        let cluster = SimulatedCluster()
+        cluster.world.redis.outOfMemoryUntil = cluster.world.now + 1
+
+        #expect(cluster.refresh(.forced) == .refreshed)
+        cluster.run(for: 10)
+        #expect(cluster.alarms == [])
+    }
+
+    @Test func `a retry does not wait for the call that a rejected announcement has left open`() {
+        let cluster = SimulatedCluster()
+        let start = cluster.world.now
+        cluster.world.redis.failsHalfwayUntil = start + 1
+
+        #expect(cluster.refresh(.forced) == .refreshed)
+        #expect(cluster.world.now - start < 2)
+    }
+
+    @Test func `the first rejection is already the token's last failure`() {
+        let cluster = SimulatedCluster()
+        cluster.world.redis.outOfMemoryUntil = .infinity
+
+        cluster.leader.forceRefresh()
+        cluster.run(for: 0.2)
+
+        #expect(cluster.leader.unhealthy.first?.lastFailure?.reason == .announcementRejected(.redis(.outOfMemory)))
+    }
+
+    @Test(arguments: [false, true])
+    func `a caller gets the error once the rejection has lasted for half of the lease`(hasFailedBefore: Bool) {
+        let cluster = SimulatedCluster()
+        if hasFailedBefore {
+            cluster.leader.failingFetches[.classic] = .notSent(.errorPage)
+            _ = cluster.refresh(.forced)
+            cluster.run(for: 10)
+        }
+        cluster.world.redis.outOfMemoryUntil = .infinity
+        let start = cluster.world.now
+
+        #expect(cluster.refresh(.forced) == .unreachable)
+        #expect((1.5...2.5).contains(cluster.world.now - start))
+    }
+
+    @Test func `the alarm about a rejected announcement ends when the fetch fails for another reason`() {
+        let cluster = SimulatedCluster()
+        cluster.world.weChat.revoke(.classic)
+        cluster.world.redis.outOfMemoryUntil = cluster.world.now + 30
+        _ = cluster.reportCurrentToken()
+        cluster.runUntil { cluster.running.allSatisfy { $0.alarmNames.contains("redis-rejecting") } }
+
+        let quota = FetchFailure(rejectedWith: WeChatError(.quotaExhausted, errcode: 45009))
+        for node in cluster.running {
+            node.failingFetches[.classic] = .rejected(Rejection(failure: quota, reaction: .slowly))
+        }
+        cluster.runUntil { cluster.world.now > cluster.world.redis.outOfMemoryUntil }
+
+        #expect(cluster.time { !cluster.alarms.contains(.storeRejecting) } < 10)
     }
 
     /// A store that rejects `begin` may also reject the write that would record this failure.

@@ -3,8 +3,12 @@
 /// This affects only alarms and error messages. They cannot use `HealthCheck.isPassed`, which resets whenever a
 /// flapping link recovers, and stays true after the peer stops responding.
 struct OutageScope {
-    /// Failures that are closer together than this are one problem, as in `AlarmTracker`.
+    /// Failures that are closer together than this are one problem.
     private static let maxGap = Duration.seconds(15)
+    /// Replaces `maxGap` while no peer fails, and equals `AlarmTracker.debounceInterval`.
+    ///
+    /// Each new problem looks like an outage for a few seconds, and the tracker would add those up to a critical alarm.
+    private static let maxLocalGap = Duration.seconds(60)
 
     /// Whether this node's last tick failed while a peer still reaches the store and sees a leader.
     private(set) var isLocal = false
@@ -27,7 +31,7 @@ struct OutageScope {
             if now >= problemEnd {
                 firstFailure = now
             }
-            problemEnd = now + Self.maxGap
+            problemEnd = now + (peerFailures.isEmpty ? Self.maxLocalGap : Self.maxGap)
         }
         isLocal = isFailing && peers.contains { isUnaffected($0, at: now) }
     }

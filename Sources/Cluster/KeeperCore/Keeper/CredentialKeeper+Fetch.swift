@@ -83,12 +83,21 @@ extension CredentialKeeper {
 
     /// Records why `begin` failed.
     ///
-    /// A rejected call is closed like any unsent one, because a script that fails halfway keeps its writes.
+    /// A rejection is often brief, as during a failover, so the fetch fails only once it has lasted for half a TTL.
+    /// Until then, `begin` is retried and callers keep waiting. Each rejected call is closed, because a script that
+    /// fails halfway keeps its writes.
     mutating func announcementFailed(_ fetch: Fetch, _ error: StoreError, _ context: inout NodeContext) {
-        if let rejection = error.rejection {
-            callEnded(fetch, .notSent(FetchFailure(.announcementRejected(rejection))), &context)
-        } else {
+        guard let rejection = error.rejection else {
             retry.recordLateAnnouncement()
+            return
+        }
+
+        let failure = FetchFailure(.announcementRejected(rejection))
+        retry.recordRejectedAnnouncement(failure, at: context.now)
+        if context.now >= retry.rejectedSince + context.schedule.ttl / 2 {
+            callEnded(fetch, .notSent(failure), &context)
+        } else if let callID = fetch.callID {
+            close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)
         }
     }
 

@@ -69,8 +69,9 @@ extension CredentialKeeper {
         if isMarkMissing {
             plan.consider(.put, at: replication.nextWrite)
         } else if context.situation.isLeader {
-            let isUpToDate = replication.holds(current) && stored.lastFailure == sharedFailure
-            if !isUpToDate {
+            // A store that rejects `begin` may reject this `put` too, whose retries would then always go first.
+            let mustShareFailure = stored.lastFailure != sharedFailure && !retry.isRetryingAnnouncement
+            if mustShareFailure || !replication.holds(current) {
                 plan.consider(.put, at: replication.nextWrite)
             }
         } else if let behindSince = replication.behindSince, !stored.isForeign {

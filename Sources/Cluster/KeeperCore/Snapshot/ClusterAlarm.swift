@@ -22,7 +22,7 @@ package enum ClusterAlarm: Hashable, Sendable {
 
     /// There is no credential to serve. If the failure is nil, one is still being fetched.
     case noToken(CredentialID, FetchFailure?)
-    /// A classic token cannot be renewed while the store is unavailable.
+    /// This node cannot renew a classic token without the store, and cannot rely on its peers to do so.
     case classicExpiring(CredentialID, timeLeft: Duration)
     /// WeChat rejects the app's configuration, so retrying cannot help.
     case stopped(CredentialID, FetchFailure)

@@ -172,7 +172,9 @@ package struct CredentialState: Equatable, Sendable {
 
     func alarms(isSingleNode: Bool, isOutageLocal: Bool, at now: Instant) -> [ClusterAlarm] {
         var alarms: [ClusterAlarm] = []
-        let waitsForRedis = policy.fetchRotates && isStoreUnavailable && !isSingleNode && !isOutageLocal
+        // Peers can fail to renew the token in ways that we cannot see, so rely on them only until it is overdue.
+        let canRelyOnPeers = isOutageLocal && !isOverdue(at: now)
+        let waitsForRedis = policy.fetchRotates && isStoreUnavailable && !isSingleNode && !canRelyOnPeers
         if !isUsable(at: now) {
             alarms.append(.noToken(id, waitsForRedis ? FetchFailure(.needsStore) : reasonForNoToken))
         } else if let credential, waitsForRedis {
@@ -186,6 +188,11 @@ package struct CredentialState: Equatable, Sendable {
             alarms.append(.externalRotation(id, isSingleNode: isSingleNode, isStable: spec.tokenType == .stable))
         }
         return alarms
+    }
+
+    private func isOverdue(at now: Instant) -> Bool {
+        guard let credential else { return false }
+        return now >= Schedule.overdueTime(ofClassic: credential)
     }
 
     private var reasonForNoToken: FetchFailure? {

@@ -96,11 +96,13 @@ extension ClusterAlarm {
                     en: """
                         restore Redis before then. Until you do, keep at least one node running, because a node can \
                         get classic tokens only from its peers. If Redis will be down for longer and the app is \
-                        defined in the file, switch it to api: stable and reload every node
+                        defined in the file, switch it to api: stable and reload every node. If other nodes still \
+                        have Redis, repair this node's link, and check that they have the app and can reach WeChat
                         """,
                     zh: """
                         请在过期前恢复 Redis，在此之前至少要有一个节点保持运行，因为重启后的普通版 token 要从其他节点获取。\
-                        来不及恢复时，来自配置文件的应用可以改为 api: stable 并重新加载所有节点
+                        来不及恢复时，来自配置文件的应用可以改为 api: stable 并重新加载所有节点。\
+                        如果其他节点能连上 Redis，请修复本节点的连接，并确认其他节点配置了该应用、能访问微信
                         """
                 )
             )

@@ -294,6 +294,11 @@ final class SimulatedNode {
     }
 
     private func send(_ command: StoreCommand) {
+        if let rejection = world.reject(command) {
+            deliver(.replied(to: command, .failure(.rejected(rejection))), after: world.latency())
+            return
+        }
+
         let limit = seconds(until: now + schedule.commandTimeout)
         let request = PendingRequest<StoreReply>(from: self, within: limit) { reply in
             guard let reply else { return .replied(to: command, .failure(.timedOut)) }

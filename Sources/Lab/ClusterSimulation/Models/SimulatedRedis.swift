@@ -26,6 +26,10 @@ struct SimulatedRedis {
     /// Other faults, such as a restart, do not end the outage.
     var isOffline = false
     var slowUntil = 0.0
+    /// Until this time, Redis rejects `begin` and `put`, but still accepts ticks.
+    var outOfMemoryUntil = 0.0
+    /// Until this time, `begin` writes its record and then fails, as it does if `ZADD` is denied.
+    var failsHalfwayUntil = 0.0
     /// How far the Redis clock is ahead of true time.
     var clockOffset = 1_800_000_000.0
     /// Whether `store` succeeds regardless of which node's call is open.
@@ -57,6 +61,18 @@ extension World {
             delay += between(0, 5)
         }
         after(delay) { self.receive(command, from: node, request) }
+    }
+
+    /// Returns the error with which Redis rejects a command, if any, after running the part that precedes the error.
+    func reject(_ command: StoreCommand) -> StoreRejection? {
+        if now < redis.outOfMemoryUntil, command.write == .begin || command.write == .put {
+            return .redis(.outOfMemory)
+        }
+        if now < redis.failsHalfwayUntil, command.write == .begin {
+            perform(command)
+            return .redis(.noPermission)
+        }
+        return nil
     }
 
     /// Runs a command on the master.

@@ -33,6 +33,7 @@ struct Retry {
     /// | our own last call | `backOff` |
     /// | the leader's last call | `adoptLeaderFailure` |
     /// | a store that confirmed `begin` too late, or not at all | `recordLateAnnouncement` |
+    /// | a store that has only just begun to reject `begin` | `recordRejectedAnnouncement` |
     /// | probes that keep failing | `recordRepeatedProbeFailure` |
     private(set) var lastFailure: FetchFailure?
 
@@ -51,6 +52,8 @@ struct Retry {
     private(set) var turn = TurnProgress.untried
     /// When this node's needed calls began to fail, in this turn or an earlier one.
     private(set) var failingSince: Instant?
+    /// When the store last began to reject this node's announcements.
+    private(set) var rejectedSince = Instant.origin
 
     var notBefore: Instant { backoff?.until ?? .origin }
     var neededNotBefore: Instant { backoff?.wasNeeded == true ? notBefore : .origin }
@@ -68,9 +71,21 @@ struct Retry {
 
     var isFailing: Bool { lastFailure != nil }
 
+    /// Whether the last failure is a rejected announcement for which this node has not backed off.
+    var isRetryingAnnouncement: Bool { isAnnouncementRejected && backoff?.failure != lastFailure }
+
+    private var isAnnouncementRejected: Bool {
+        guard case .announcementRejected = lastFailure?.reason else { return false }
+        return true
+    }
+
     /// The store's error, if it rejected the announcement of our last call and that call was needed.
+    ///
+    /// It is out of date once the leader fails for another reason. A nil `lastFailure` does not clear it, because the
+    /// store may reject the write that would record it.
     var storeRejection: StoreRejection? {
         guard let backoff, backoff.wasNeeded else { return nil }
+        if let lastFailure, lastFailure.reason != backoff.failure.reason { return nil }
         guard case .announcementRejected(let rejection) = backoff.failure.reason else { return nil }
         return rejection
     }
@@ -172,6 +187,13 @@ struct Retry {
 
     mutating func recordLateAnnouncement() {
         lastFailure = FetchFailure(.lateAnnouncement)
+    }
+
+    /// Records the first rejection of a series, unless an earlier leader has already done so.
+    mutating func recordRejectedAnnouncement(_ failure: FetchFailure, at now: Instant) {
+        guard !isAnnouncementRejected else { return }
+        lastFailure = failure
+        rejectedSince = now
     }
 
     /// Records that the token cannot be checked, unless there is already a failure.
