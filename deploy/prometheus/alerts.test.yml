@@ -92,13 +92,9 @@ tests:
           - { labels: '{job="webhook-failing"}', value: 1 }
           - { labels: '{job="duplicate-node-name"}', value: 1 }
           - { labels: '{job="no-token"}', value: 1 }
-          - { labels: '{job="cut-off"}', value: 1 }
-          - { labels: '{job="degraded"}', value: 1 }
           - { labels: '{job="not-allowed"}', value: 1 }
-          - { labels: '{job="peer-unreachable"}', value: 1 }
           - { labels: '{job="node-missing"}', value: 1 }
           - { labels: '{job="node-not-ready"}', value: 1 }
-          - { labels: '{job="redis-unreachable"}', value: 1 }
           - { labels: '{job="down"}', value: 1 }
       - expr: 'count by (alertname, job, severity) (ALERTS{alertstate="firing"})'
         eval_time: 8m
@@ -160,6 +156,47 @@ tests:
               summary: 'Apps with an appid or AppSecret rejected by WeChat: 1'
               description: "Correct the configuration on every node and reload. Affected: wx1 (40125) "
               runbook: docs/guides/alarms.md
+
+  # Each sample stands for 15 seconds. WeChat's fault takes three failed checks, so it is shorter than the outage.
+  - name: short outages add up
+    interval: 15s
+    input_series:
+      - { series: 'wxkeeper_fault{job="wechat-30s-of-60",fault="wechat"}', values: '0 1 0 0 0 1 0 0 0 1 0 0 0 1 0 0 0 1 0 0 0' }
+      - { series: 'wxkeeper_alarms{job="redis-30s-of-60",kind="redis-unreachable"}', values: '1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1' }
+      - { series: 'wxkeeper_alarms{job="redis-50s-of-70",kind="redis-unreachable"}', values: '1 1 1 1 0 1 1 1 0 0 1 1 1 0 1 1 1 1 0 1 1' }
+      - { series: 'wxkeeper_alarms{job="cut-off-and-stalls",kind="node-cannot-reach-redis"}', values: '1 1 1 0 1 1 1 0 1 1 1 0 1 1 1 0 1 1 1 0 1' }
+      - { series: 'wxkeeper_alarms{job="rejecting",kind="redis-rejecting"}', values: '1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1' }
+      - { series: 'wxkeeper_alarms{job="peer",kind="peer-unreachable"}', values: '1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _ 1 1 stale _ 1' }
+      - { series: 'wxkeeper_ready{job="w"}', values: '1x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="WxkeeperNodeCannotReachWeChat",job="wechat-30s-of-60"}', value: 1 }
+          - { labels: '{alertname="WxkeeperRedisUnreachable",job="redis-30s-of-60"}', value: 1 }
+          - { labels: '{alertname="WxkeeperRedisUnreachable",job="redis-50s-of-70"}', value: 1 }
+          - { labels: '{alertname="WxkeeperNodeCannotReachRedis",job="cut-off-and-stalls"}', value: 1 }
+          - { labels: '{alertname="WxkeeperRedisRejecting",job="rejecting"}', value: 1 }
+          - { labels: '{alertname="WxkeeperPeerUnreachable",job="peer"}', value: 1 }
+
+  - name: one outage of 40 seconds raises no alert
+    interval: 15s
+    input_series:
+      - { series: 'wxkeeper_fault{job="w",instance="a",fault="wechat"}', values: '0 1 1 1 0x36' }
+      - { series: 'wxkeeper_alarms{job="w",instance="a",kind="redis-unreachable"}', values: '0 1 1 1 0x36' }
+      - { series: 'wxkeeper_alarms{job="w",instance="b",kind="redis-unreachable"}', values: '0 1 1 1 0x36' }
+      - { series: 'wxkeeper_alarms{job="w",instance="c",kind="node-cannot-reach-redis"}', values: '0 1 1 1 0x36' }
+      - { series: 'wxkeeper_alarms{job="w",instance="d",kind="redis-rejecting"}', values: '0 1 1 1 0x36' }
+      - { series: 'wxkeeper_ready{job="w",instance="a"}', values: '1x40' }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS[10m])', eval_time: 10m, exp_samples: [] }
+
+  - name: a lasting Redis outage raises its alert after a minute
+    interval: 15s
+    input_series:
+      - { series: 'wxkeeper_alarms{job="w",instance="a",kind="redis-unreachable"}', values: '1x20' }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="WxkeeperRedisUnreachable",alertstate="firing"})', eval_time: 1m, exp_samples: [{ value: 1 }] }
 
   - name: an alert resolves when the series of its alarm disappears
     interval: 15s

@@ -2,6 +2,9 @@
 #
 # `critical` means that callers are failing or soon will. `warning` can wait until the morning.
 # Many kinds of wxkeeper_alarms have a series only while they are raised, so test for `> 0`, never for `== 0`.
+#
+# Redis, WeChat or a peer can come and go, and every recovery would reset `for`. So those rules use
+# `count_over_time((...)[5m:1s])`, which counts the bad seconds in the last five minutes.
 groups:
   - name: wxkeeper
     rules:
@@ -73,8 +76,9 @@ groups:
           runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRedisUnreachable
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-unreachable"}) > 0
-        for: 1m
+        expr: >-
+          count by (namespace, job) (
+            count_over_time((wxkeeper_alarms{kind="redis-unreachable"} > 0)[5m:1s]) > 60)
         labels: { severity: critical }
         annotations:
           summary: 'Nodes that cannot reach Redis: {{ $value }}'
@@ -84,8 +88,9 @@ groups:
           runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRedisRejecting
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-rejecting"}) > 0
-        for: 30s
+        expr: >-
+          count by (namespace, job) (
+            count_over_time((wxkeeper_alarms{kind="redis-rejecting"} > 0)[5m:1s]) > 60)
         labels: { severity: critical }
         annotations:
           summary: 'Nodes that get errors from Redis: {{ $value }}'
@@ -190,8 +195,9 @@ groups:
           runbook: docs/guides/alarms.md
 
       - alert: WxkeeperNodeCannotReachRedis
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="node-cannot-reach-redis"}) > 0
-        for: 1m
+        expr: >-
+          count by (namespace, job) (
+            count_over_time((wxkeeper_alarms{kind="node-cannot-reach-redis"} > 0)[5m:1s]) > 60)
         labels: { severity: warning }
         annotations:
           summary: A node cannot use Redis, but other nodes are working
@@ -199,8 +205,7 @@ groups:
           runbook: docs/guides/alarms.md
 
       - alert: WxkeeperNodeCannotReachWeChat
-        expr: wxkeeper_fault{fault="wechat"} == 1
-        for: 2m
+        expr: count_over_time((wxkeeper_fault{fault="wechat"} == 1)[5m:1s]) > 60
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot reach WeChat'
@@ -217,8 +222,7 @@ groups:
           runbook: docs/reference/operating.md#degraded-nodes
 
       - alert: WxkeeperPeerUnreachable
-        expr: wxkeeper_alarms{kind="peer-unreachable"} > 0
-        for: 1m
+        expr: count_over_time((wxkeeper_alarms{kind="peer-unreachable"} > 0)[5m:1s]) > 60
         labels: { severity: critical }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot reach another running node'
