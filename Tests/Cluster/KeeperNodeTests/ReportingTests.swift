@@ -49,7 +49,7 @@ import WeChatSimulator
             try await eventually("the message") { !cluster.weChat.messages.isEmpty }
             // Skip the title, which also contains the node's name.
             let text = cluster.weChat.messages.keys.joined().drop { $0 != "【" }
-            for part in ["【告警】商城 (wxshop)", "n7", "203.0.113.9", "处理方法", "白名单"] {
+            for part in ["【告警】[address-rejected] 商城 (wxshop)", "n7", "203.0.113.9", "处理方法", "白名单"] {
                 #expect(text.contains(part))
             }
 

@@ -27,9 +27,19 @@ import Testing
 
         #expect(text.utf8.count <= 2048)
         #expect(text.ranges(of: "处理方法").count == 1)
-        #expect(text.contains("【已恢复】原告警：商城 (wx1)"))
+        #expect(text.contains("【已恢复】[external-rotation] 原告警：商城 (wx1)"))
         #expect(text.contains("等 50 个"))
         #expect(text.contains("另有 \((due.count - batch.reports.count) * 50) 条"))
+    }
+
+    @Test(arguments: ["en", "zh"], AlarmReport.State.allCases)
+    func `a chat message has the name under which the runbook lists the alarm`(
+        language: String,
+        state: AlarmReport.State
+    ) throws {
+        let formatter = try makeWebhook("format: wecom, language: \(language)").formatter
+
+        #expect(formatter.text(of: formatter.batch(from: [makeReport(state)])).contains("[external-rotation]"))
     }
 
     @Test(arguments: zip([1, 2], ["wxkeeper refresh wx1", "wxkeeper refresh APPID"]))

@@ -3,7 +3,8 @@ package import Localization
 
 /// The lines of a webhook message.
 ///
-/// `apps` is nil if the alarm is about the node or the cluster.
+/// `apps` is nil if the alarm is about the node or the cluster. The runbook is indexed by the alarm's name, which
+/// comes first so that truncation cannot remove it.
 extension Localized {
     package static func alarmTitle(cluster: String?, node: NodeName) -> Localized {
         Localized(
@@ -14,22 +15,22 @@ extension Localized {
 
     package static func alarmRaised(_ alarm: Message, apps: Localized?) -> Localized {
         Localized(
-            en: "[ALARM] \(optional: apps, suffix: ": ")\(alarm)",
-            zh: "【告警】\(optional: apps, suffix: " ")\(alarm)"
+            en: "[ALARM] [\(alarm.code)] \(optional: apps, suffix: ": ")\(alarm)",
+            zh: "【告警】[\(alarm.code)] \(optional: apps, suffix: " ")\(alarm)"
         )
     }
 
     package static func alarmOngoing(_ alarm: Message, apps: Localized?) -> Localized {
         Localized(
-            en: "[ONGOING] \(optional: apps, suffix: ": ")\(alarm)",
-            zh: "【仍未恢复】\(optional: apps, suffix: " ")\(alarm)"
+            en: "[ONGOING] [\(alarm.code)] \(optional: apps, suffix: ": ")\(alarm)",
+            zh: "【仍未恢复】[\(alarm.code)] \(optional: apps, suffix: " ")\(alarm)"
         )
     }
 
     package static func alarmCleared(_ alarm: Message, apps: Localized?) -> Localized {
         Localized(
-            en: "[RESOLVED] \(optional: apps, suffix: ": ")alarm cleared: \(alarm)",
-            zh: "【已恢复】原告警：\(optional: apps, suffix: " ")\(alarm)"
+            en: "[RESOLVED] [\(alarm.code)] \(optional: apps, suffix: ": ")alarm cleared: \(alarm)",
+            zh: "【已恢复】[\(alarm.code)] 原告警：\(optional: apps, suffix: " ")\(alarm)"
         )
     }
 
@@ -52,6 +53,19 @@ extension Localized {
         guard let advice = alarm.fullAdvice else { return nil }
         return Localized(en: "What to do: \(advice)", zh: "处理方法：\(advice)")
     }
+
+    fileprivate static let webhookAdvice = Localized(
+        en: """
+            check alarms.webhook, alarms.format, alarms.secret and the bot's security settings. If you change the \
+            URL or any other alarms setting, restart the node; a reload is not enough. Then test it with \
+            `wxkeeper alarm test --url NODE_URL`
+            """,
+        zh: """
+            请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
+            修改机器人地址或其他 alarms 配置后必须重启节点，重新加载不会生效。\
+            最后用 `wxkeeper alarm test --url 节点地址` 验证运行中的节点
+            """
+    )
 
     /// Lists the first few names out of `total` apps.
     package static func appList(_ names: [String], total: Int) -> Localized {
@@ -79,16 +93,7 @@ extension Alarm {
                 en: "node \(node) could not deliver its last message to the alarm webhook: \(error)",
                 zh: "节点 \(node) 上一条告警没有发出去：\(error)"
             ),
-            advice: Localized(
-                en: """
-                    check alarms.webhook, alarms.format, alarms.secret and the bot's security settings. Then run \
-                    `wxkeeper alarm test`
-                    """,
-                zh: """
-                    请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
-                    改好后用 `wxkeeper alarm test` 验证
-                    """
-            )
+            advice: .webhookAdvice
         )
         var alarm = Alarm(message)
         alarm.isLogged = false
@@ -112,10 +117,7 @@ extension Message {
             code: "webhook-failed",
             severity: .warning,
             summary: Localized(en: "cannot send alarms: \(error)", zh: "告警发送失败：\(error)"),
-            advice: Localized(
-                en: "check alarms.webhook, alarms.format, alarms.secret and the bot's security settings",
-                zh: "请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置"
-            )
+            advice: .webhookAdvice
         )
     }
 }
