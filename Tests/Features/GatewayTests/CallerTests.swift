@@ -74,7 +74,8 @@ import Testing
 
             #expect(reply.status == 200)
             #expect(reply.errcode == 41001)
-            #expect(reply.body.contains("Authorization: Bearer KEY"))
+            #expect(reply.body.contains(#""errmsg":"access_token missing"#))
+            #expect(reply.body.contains("/cgi-bin/token"))
             #expect(wechat.targets.isEmpty)
         }
     }

@@ -5,6 +5,17 @@ package import Localization
 extension Message {
     // MARK: Passes and keys
 
+    /// It begins with WeChat's own words for 41001 in both languages, because people search for them.
+    static let tokenMissing = Message(
+        code: "gateway.token-missing",
+        severity: .info,
+        summary: Localized(en: "access_token missing", zh: "access_token missing（请求没有带 access_token）"),
+        advice: Localized(
+            en: "fetch one from /cgi-bin/token or /cgi-bin/gettoken on this server, and send it with the call",
+            zh: "请先从本服务的 /cgi-bin/token 或 /cgi-bin/gettoken 获取，再带上它调用"
+        )
+    )
+
     package static let realToken = Message(
         code: "gateway.real-token",
         severity: .info,

@@ -69,6 +69,7 @@ package struct CallerAuthenticator: Sendable {
         // Some SDKs send their first call without a token, and fetch one only when WeChat responds with 41001.
         if path.isWellKnown, request.headers[.authorization] == nil {
             var failure = APIError.keyMissing
+            failure.message = .tokenMissing
             failure.errcode = 41_001
             throw failure
         }
