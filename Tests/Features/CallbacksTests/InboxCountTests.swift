@@ -49,6 +49,22 @@ import Testing
         }
     }
 
+    /// The positions are 1, 2^61 and 2, so the damage is hidden until a push deletes the first, expired receipt.
+    @Test func `an impossible position that a deletion exposes is damage`() async throws {
+        let sql = "UPDATE receipt SET expiry = 0 WHERE position = 1; INSERT INTO receipt VALUES (1 << 61, 'a', 1 << 61)"
+        try await withChangedInbox(sql, swappingRowsOf: "receipt") { inbox in
+            try #require(try await inbox.summary().damagedAt == nil)
+
+            _ = try? await inbox.add(events: [event(4)])
+            try await inbox.add(events: [event(4)])
+
+            let summary = try await inbox.summary()
+            let events = try await inbox.claim(Claim(limit: 9), from: crm)
+            #expect(summary.damagedAt != nil)
+            #expect(events.numbers == [1, 4])
+        }
+    }
+
     @Test func `a push drops no event because of an impossible size`() async throws {
         try await withChangedInbox("UPDATE queue SET bytes = 1000000000") { inbox in
             // WeChat repeats a push that fails.
@@ -79,7 +95,7 @@ import Testing
             await inbox.close()
             try execute(sql, in: folder + "/inbox.sqlite")
             if let table {
-                try swapFirstRows(of: table, in: folder + "/inbox.sqlite")
+                try swapLastRows(of: table, in: folder + "/inbox.sqlite")
             }
 
             let reopened = Inbox(folder: folder, maxBytes: inbox.maxBytes)
@@ -94,18 +110,21 @@ import Testing
         try database.close()
     }
 
-    /// Swaps the first two rows of a table that fits on one page.
+    /// Swaps the last two rows of a small table.
     ///
-    /// A leaf page begins with an 8-byte header and a 2-byte pointer to each row: https://sqlite.org/fileformat.html
-    private func swapFirstRows(of table: String, in path: String) throws {
+    /// A leaf page begins with an 8-byte header, which has the number of rows in bytes 3 and 4. A 2-byte pointer to
+    /// each row follows: https://sqlite.org/fileformat.html
+    private func swapLastRows(of table: String, in path: String) throws {
         let database = try DatabaseQueue(path: path)
         let sql = "SELECT (rootpage - 1) * page_size FROM sqlite_master, pragma_page_size WHERE name = ?"
         let page = try #require(try database.read { try Int.fetchOne($0, sql: sql, arguments: [table]) })
         try database.close()
 
         var file = try Data(contentsOf: URL(filePath: path))
-        file.swapAt(page + 8, page + 10)
-        file.swapAt(page + 9, page + 11)
+        let rowCount = Int(file[page + 4])
+        let lastPointer = page + 8 + 2 * (rowCount - 1)
+        file.swapAt(lastPointer - 2, lastPointer)
+        file.swapAt(lastPointer - 1, lastPointer + 1)
         try file.write(to: URL(filePath: path))
     }
 }
