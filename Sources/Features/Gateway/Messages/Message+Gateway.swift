@@ -11,8 +11,11 @@ extension Message {
         severity: .info,
         summary: Localized(en: "access_token missing", zh: "access_token missing（请求没有带 access_token）"),
         advice: Localized(
-            en: "fetch one from /cgi-bin/token or /cgi-bin/gettoken on this server, and send it with the call",
-            zh: "请先从本服务的 /cgi-bin/token 或 /cgi-bin/gettoken 获取，再带上它调用"
+            en: """
+                fetch one from /cgi-bin/token or /cgi-bin/gettoken on this server. As the secret, use a client key \
+                with the call permission
+                """,
+            zh: "请先从本服务的 /cgi-bin/token 或 /cgi-bin/gettoken 获取，secret 填有 call 权限的客户端密钥"
         )
     )
 

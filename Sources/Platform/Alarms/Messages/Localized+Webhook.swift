@@ -57,12 +57,12 @@ extension Localized {
     fileprivate static let webhookAdvice = Localized(
         en: """
             check alarms.webhook, alarms.format, alarms.secret and the bot's security settings. If you change the \
-            URL or any other alarms setting, restart the node; a reload is not enough. Then test it with \
-            `wxkeeper alarm test --url NODE_URL`
+            URL or any other alarms setting, restart the node once `wxkeeper check --config FILE` passes; a reload \
+            is not enough. Then test it with `wxkeeper alarm test --url NODE_URL`
             """,
         zh: """
             请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
-            修改机器人地址或其他 alarms 配置后必须重启节点，重新加载不会生效。\
+            修改机器人地址或其他 alarms 配置后，先用 `wxkeeper check --config FILE` 检查，通过后重启节点（重新加载不会生效）。\
             最后用 `wxkeeper alarm test --url 节点地址` 验证运行中的节点
             """
     )
