@@ -8,10 +8,7 @@ import Testing
     @Test(arguments: ["docs", "docs/zh"])
     func `the sources, the runbook and the alert rules use the same names`(folder: String) throws {
         let listed = try names(on: "\(folder)/guides/alarms.md") + names(on: "\(folder)/reference/callbacks.md")
-        let documented = Set(listed.filter { !$0.hasSuffix("…") })
-        for group in listed where group.hasSuffix("…") {
-            #expect(documented.contains { $0.hasPrefix(group.dropLast()) }, "no alarm matches \(group)")
-        }
+        let documented = Set(listed)
 
         // Names in capitals exist only in Prometheus.
         let alarms = documented.filter { $0 == $0.lowercased() }
