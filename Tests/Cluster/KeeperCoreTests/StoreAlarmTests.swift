@@ -141,7 +141,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `a caller gets the error once the rejection has lasted for half of the lease`(hasFailedBefore: Bool) {
+    func `a caller gets the error once the rejection has lasted for 1.5 s`(hasFailedBefore: Bool) {
         let cluster = SimulatedCluster()
         if hasFailedBefore {
             cluster.leader.failingFetches[.classic] = .notSent(.errorPage)
@@ -153,6 +153,53 @@ import Testing
 
         #expect(cluster.refresh(.forced) == .unreachable)
         #expect((1.5...2.5).contains(cluster.world.now - start))
+    }
+
+    @Test func `a long lease does not delay the error`() {
+        let cluster = SimulatedCluster(schedules: Array(repeating: Schedule(ttl: .seconds(30)), count: 3))
+        cluster.world.redis.failsHalfwayUntil = .infinity
+        let start = cluster.world.now
+
+        #expect(cluster.refresh(.forced) == .unreachable)
+        #expect(cluster.world.now - start < 2.5)
+    }
+
+    @Test func `reports of a live token do not delay the error`() {
+        let cluster = SimulatedCluster()
+        cluster.world.redis.failsHalfwayUntil = .infinity
+        let leader = cluster.leader
+        let report = RefreshRequest(credentialID: .classic, reason: .report(cluster.token()))
+
+        leader.forceRefresh()
+        cluster.run(for: 1)
+        leader.requestRefresh(report)
+        cluster.run(for: 1.2)
+
+        #expect(cluster.probes == 1)
+        #expect(cluster.failedFetches == 1)
+    }
+
+    @Test func `announcements that time out between rejections do not keep the lease from moving`() {
+        let cluster = SimulatedCluster()
+        let leader = cluster.leader
+        leader.lostWrites = [.begin]
+        cluster.world.weChat.revoke(.classic)
+        leader.requestRefresh(RefreshRequest(credentialID: .classic, reason: .report(cluster.token())))
+
+        cluster.run(for: 10, every: 1.25) {
+            cluster.world.redis.failsHalfwayUntil = leader.isLeader ? cluster.world.now + 0.6 : 0
+        }
+        #expect(cluster.serves())
+    }
+
+    @Test func `a rejection of one second fails nothing, although a longer one failed earlier`() {
+        let cluster = SimulatedCluster()
+        cluster.world.redis.failsHalfwayUntil = cluster.world.now + 3
+        #expect(cluster.refresh(.forced) == .unreachable)
+        cluster.run(for: 11)
+
+        cluster.world.redis.failsHalfwayUntil = cluster.world.now + 1
+        #expect(cluster.refresh(.forced) == .refreshed)
     }
 
     @Test func `the alarm about a rejected announcement ends when the fetch fails for another reason`() {

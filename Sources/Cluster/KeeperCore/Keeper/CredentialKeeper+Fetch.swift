@@ -83,9 +83,8 @@ extension CredentialKeeper {
 
     /// Records why `begin` failed.
     ///
-    /// A rejection is often brief, as during a failover, so the fetch fails only once it has lasted for half a TTL.
-    /// Until then, `begin` is retried and callers keep waiting. Each rejected call is closed, because a script that
-    /// fails halfway keeps its writes.
+    /// A rejection by Redis is often brief, as during a failover, so at first `begin` is retried and callers keep
+    /// waiting. Each rejected call is closed, because a script that fails halfway keeps its writes.
     mutating func announcementFailed(_ fetch: Fetch, _ error: StoreError, _ context: inout NodeContext) {
         guard let rejection = error.rejection else {
             retry.recordLateAnnouncement()
@@ -94,7 +93,7 @@ extension CredentialKeeper {
 
         let failure = FetchFailure(.announcementRejected(rejection))
         retry.recordRejectedAnnouncement(failure, at: context.now)
-        if context.now >= retry.rejectedSince + context.schedule.ttl / 2 {
+        if !retry.isRetryingAnnouncement {
             callEnded(fetch, .notSent(failure), &context)
         } else if let callID = fetch.callID {
             close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)

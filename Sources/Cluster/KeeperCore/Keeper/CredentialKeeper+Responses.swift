@@ -66,7 +66,7 @@ extension CredentialKeeper {
             return grant(since: since, context)
         }
 
-        guard let usable else { return responseWithoutToken(context) }
+        guard let usable else { return responseWithoutToken(since: since, context) }
         if usable.fingerprint != reported { return grant(since: since, context) }
 
         // The caller has reported our current token. Only a recent probe can tell whether it is really dead.
@@ -79,8 +79,9 @@ extension CredentialKeeper {
     }
 
     /// The response when there is no usable token, or nil if the next fetch is soon enough for callers to wait for it.
-    private func responseWithoutToken(_ context: NodeContext) -> RefreshResponse? {
+    private func responseWithoutToken(since: Instant, _ context: NodeContext) -> RefreshResponse? {
         if let failure = retry.responseDuringBackoff(at: context.now) { return failure }
+        if isBlockedByDisk(since: since) { return retry.responseFromLastCall(at: context.now) }
         guard !activity.isBusy, let nextFetch = nextFetchTime(context) else { return nil }
 
         let wait = nextFetch - context.now
@@ -91,7 +92,7 @@ extension CredentialKeeper {
         let now = context.now
         let isDoneLocally = forcedRefreshEndedAt > since
         let isDoneElsewhere = adoptedAt > since && usableCredential(at: now)?.cause == .forced
-        if isDoneLocally || isDoneElsewhere {
+        if isDoneLocally || isDoneElsewhere || isBlockedByDisk(since: since) {
             return retry.responseFromLastCall(at: now) ?? grant(since: since, context)
         }
 
@@ -100,6 +101,15 @@ extension CredentialKeeper {
         guard let trusted = trustedCredential(at: now), trusted.cause == .forced else { return nil }
         let wait = trusted.fetchedAt + context.schedule.repairSpacing - now
         return wait > .zero ? .tooSoon(retryAfter: wait) : nil
+    }
+
+    /// Whether a single node's disk rejected the last announcement, and has failed again since the callers arrived.
+    ///
+    /// The next announcement has to wait for the write that is failing, so the callers would only time out.
+    private func isBlockedByDisk(since: Instant) -> Bool {
+        guard case .announcementRejected(let rejection) = retry.backoff?.failure.reason else { return false }
+        let hasFailedAgain = replication.failingSince != nil && replication.lastWriteEnd > since
+        return rejection.redisReason == nil && hasFailedAgain
     }
 
     private func responseToRenewal(held: Fingerprint?, since: Instant, _ context: NodeContext) -> RefreshResponse? {

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Tests how a cluster node uses its state directory.
+/// Tests how a node uses its state directory.
 @Suite(.throttled, .serialized) struct StateDirectoryTests {
     private let serve = "wxkeeper serve --config a.yaml"
     private let adminSection = "clients: [{ id: ops, key: { value: \(clientKey) }, can: [admin] }]\n"
@@ -37,6 +37,19 @@ import Testing
             try await machine.serve("WXKEEPER_STATE=/dev/null/state \(serve)")
 
             try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper token \(appid)").checked()
+        }
+    }
+
+    @Test func `a single node that cannot save its state tells every caller why`() async throws {
+        try await Machine.with { machine in
+            try machine.configure(clientSection)
+            try await machine.serve("WXKEEPER_STATE=state \(serve)")
+            try await machine.run("mv state removed && rm -r removed && touch state").checked()
+
+            for attempt in 1...2 {
+                let refresh = try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper refresh \(appid)")
+                #expect(refresh.errors.contains("cannot read or write"), "attempt \(attempt)")
+            }
         }
     }
 

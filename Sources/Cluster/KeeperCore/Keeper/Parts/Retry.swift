@@ -19,6 +19,19 @@ struct Retry {
         case untried, retrying, failed
     }
 
+    /// A series of announcements that the store has rejected.
+    private struct Rejections {
+        /// A longer time without a rejection ends the series.
+        static let maxGap = Duration.seconds(10)
+        /// A series is brief until it spans this time, which leaves most of `Schedule.maxRefreshWait` for a handover.
+        static let briefLimit = Duration.milliseconds(1500)
+
+        let first: Instant
+        var last: Instant
+
+        var isBrief: Bool { last - first < Self.briefLimit }
+    }
+
     /// Limits the back-off to four seconds while the store rejects the announcement or no replica acknowledges it.
     ///
     /// Those attempts never reach WeChat, and the store or a synchronizing replica can be ready at any moment.
@@ -52,8 +65,8 @@ struct Retry {
     private(set) var turn = TurnProgress.untried
     /// When this node's needed calls began to fail, in this turn or an earlier one.
     private(set) var failingSince: Instant?
-    /// When the store last began to reject this node's announcements.
-    private(set) var rejectedSince = Instant.origin
+    /// Kept apart from `lastFailure`, which a probe or a late announcement can change in the middle of a series.
+    private var rejections: Rejections?
 
     var notBefore: Instant { backoff?.until ?? .origin }
     var neededNotBefore: Instant { backoff?.wasNeeded == true ? notBefore : .origin }
@@ -71,12 +84,12 @@ struct Retry {
 
     var isFailing: Bool { lastFailure != nil }
 
-    /// Whether the last failure is a rejected announcement for which this node has not backed off.
-    var isRetryingAnnouncement: Bool { isAnnouncementRejected && backoff?.failure != lastFailure }
-
-    private var isAnnouncementRejected: Bool {
-        guard case .announcementRejected = lastFailure?.reason else { return false }
-        return true
+    /// Whether Redis has rejected our announcement, but too briefly for that to count as a failed call.
+    ///
+    /// An error from a single node's disk counts at once, because it rarely passes by itself.
+    var isRetryingAnnouncement: Bool {
+        guard case .announcementRejected(.redis) = lastFailure?.reason else { return false }
+        return rejections?.isBrief == true
     }
 
     /// The store's error, if it rejected the announcement of our last call and that call was needed.
@@ -158,6 +171,7 @@ struct Retry {
         failureCount = 0
         turn = .untried
         failingSince = nil
+        rejections = nil
     }
 
     mutating func resumeIfStopped() {
@@ -189,11 +203,17 @@ struct Retry {
         lastFailure = FetchFailure(.lateAnnouncement)
     }
 
-    /// Records the first rejection of a series, unless an earlier leader has already done so.
+    /// Starts or extends the series of rejections.
     mutating func recordRejectedAnnouncement(_ failure: FetchFailure, at now: Instant) {
-        guard !isAnnouncementRejected else { return }
+        if let last = rejections?.last, now - last < Rejections.maxGap {
+            rejections?.last = now
+        } else {
+            rejections = Rejections(first: now, last: now)
+        }
+
+        // Keep an earlier rejection, because it lists the nodes that have had their turn.
+        if case .announcementRejected = lastFailure?.reason { return }
         lastFailure = failure
-        rejectedSince = now
     }
 
     /// Records that the token cannot be checked, unless there is already a failure.
