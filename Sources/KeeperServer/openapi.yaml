@@ -184,7 +184,13 @@ paths:
       summary: Get a ticket for an Official Account
       tags: [drop-in]
       security: []
-      parameters: [$ref: "#/components/parameters/access_token", $ref: "#/components/parameters/type"]
+      parameters:
+        - $ref: "#/components/parameters/access_token"
+        - name: type
+          in: query
+          required: true
+          description: 1 means jsapi.
+          schema: { type: string, enum: [jsapi, wx_card, agent_config, "1"] }
       responses: { "200": { $ref: "#/components/responses/WeChat" } }
   /cgi-bin/ticket/get:
     get:

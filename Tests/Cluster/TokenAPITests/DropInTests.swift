@@ -78,6 +78,10 @@ import Testing
             response: success("ticket", of: "wx1#jsapi")
         ),
         Exchange(
+            "GET /cgi-bin/ticket/getticket?access_token=token-wx1&type=1",
+            response: success("ticket", of: "wx1#jsapi")
+        ),
+        Exchange(
             "POST /cgi-bin/ticket/getticket",
             body: "access_token=token-wx1&type=wx_card",
             response: success("ticket", of: "wx1#wx_card")
@@ -203,6 +207,23 @@ import Testing
             }
             #expect(node.logLineCount(containing: line) == 1)
             #expect(node.logLineCount(containing: "app.id=wxK") == 1)
+        }
+    }
+
+    @Test func `only WeChat's path accepts a number for a ticket, and only 1`() async throws {
+        try await TestServer.with { node throws in
+            #expect(try await node.get("/cgi-bin/ticket/getticket?type=01&access_token=token-wx1").errcode == 40_097)
+            #expect(try await node.get("/cgi-bin/ticket/get?type=1&access_token=token-hr").errcode == 40_097)
+            #expect(try await node.get("/ticket?type=1", key: "shop-key").status == 400)
+        }
+    }
+
+    @Test func `a request for the mobile SDK's ticket is told to ask WeChat`() async throws {
+        try await TestServer.with { node throws in
+            let reply = try await node.get("/cgi-bin/ticket/getticket?type=2&access_token=token-wx1")
+
+            #expect(reply.errcode == 40_097)
+            #expect(reply["errmsg"]?.contains("sdk_ticket") == true)
         }
     }
 

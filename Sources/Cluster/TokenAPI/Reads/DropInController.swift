@@ -186,8 +186,19 @@ struct DropInController: Sendable {
 
     // MARK: Tickets
 
-    /// `GET /cgi-bin/ticket/getticket`, and WeCom's `GET /cgi-bin/ticket/get`.
+    /// `GET /cgi-bin/ticket/getticket`.
+    ///
+    /// WeChat does not document `type=1`, but many programs send it for the JS-SDK's ticket:
+    /// https://github.com/lanrion/weixin_authorize/pull/98
     func ticket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
+        let parameters = try request.parameters
+        let type = parameters["type"]
+        let name = type?.hasSameBytes(as: "1") == true ? TicketType.jsapi.rawValue : type
+        return try ticket(named: name, for: request, parameters: parameters)
+    }
+
+    /// WeCom's `GET /cgi-bin/ticket/get`.
+    func weComAppTicket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let parameters = try request.parameters
         return try ticket(named: parameters["type"], for: request, parameters: parameters)
     }

@@ -101,7 +101,8 @@ extension App {
     func ticketType(named name: String?, among known: [TicketType] = TicketType.allCases) throws(APIError) -> TicketType
     {
         guard let type = known.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
-            throw APIError(.badRequest, .unknownTicketType(known: known))
+            let isSDKTicket = name?.hasSameBytes(as: "2") == true
+            throw APIError(.badRequest, .unknownTicketType(known: known, isSDKTicket: isSDKTicket))
         }
         try requireToken()
         guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotConfigured(type, app: id)) }
