@@ -1,10 +1,10 @@
 import Basics
 import KeeperConfiguration
-import KeeperCore
 import Localization
 import Testing
 
 @testable import Alarms
+@testable import KeeperCore
 @testable import KeeperNode
 @testable import NodeFixtures
 
@@ -33,5 +33,39 @@ import Testing
 
         #expect(heartbeat.count == 3)
         #expect(heartbeat.first?.contains("webhook-failing") == true)
+    }
+
+    @Test func `a relayed alarm has the peer's last error`() {
+        let node = nodeWithCutOffPeer(lastError: "Could not resolve host")
+        var source = MemberAlarms()
+
+        let relayed = source.alarms(for: node, at: .origin).shared.filter { !$0.isConsoleOnly }
+
+        #expect(relayed.map { $0.message.sentence().hasSuffix("Could not resolve host") } == [true])
+    }
+
+    @Test func `the console shows a relayed alarm once, even if the peer has a newer error`() {
+        var source = MemberAlarms()
+        let posted = source.alarms(for: nodeWithCutOffPeer(lastError: "timed out after 3001 ms"), at: .origin)
+        let snapshot = Snapshot(node: nodeWithCutOffPeer(lastError: "timed out after 3002 ms"), credentials: [])
+
+        let problems = Diagnosis(snapshot, at: .origin, posted: posted).problems(in: snapshot.status(at: .origin))
+
+        #expect(problems.count { $0.message.code == "node-cannot-reach-wechat" } == 1)
+    }
+
+    /// The state of a node whose peer can reach neither WeChat nor the webhook.
+    private func nodeWithCutOffPeer(lastError: String) -> NodeState {
+        var peer = NodeState(me: Member(name: NodeName("b"), incarnation: 2, address: ""))
+        peer.me.faults = [.wechat]
+        peer.me.canSendAlarms = false
+        peer.weChatFailure = FetchFailure(.unreachable(detail: Excerpt(lastError)))
+        var source = MemberAlarms()
+        let problems = source.alarms(for: peer, at: .origin).own.map(ClusterProblem.init)
+        peer.me.problems = problems.map { String(utf8: JSON.encode($0)) }
+
+        var node = NodeState(me: Member(name: NodeName("a"), incarnation: 1, address: ""))
+        node.view = ClusterView(of: node.me.name, members: [node.me, peer.me].map { MemberStatus($0, state: .up) })
+        return node
     }
 }

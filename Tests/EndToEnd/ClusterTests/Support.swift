@@ -165,15 +165,18 @@ extension Cluster {
 
     /// Points the alarm webhook at the simulator, which records alarms as messages from another app.
     ///
-    /// Call this before starting the nodes.
+    /// A node that is cut off from WeChat loses the webhook too. Call this before starting the nodes.
     func collectAlarms() throws {
         wechat.put(SimulatedApp(id: "robot", secret: "unused"))
         wechat.rotateExternally("robot")
         let token = try #require(wechat.token(of: "robot"))
 
-        let url = "\(wechat.url)/cgi-bin/message/send?access_token=\(token)"
-        let alarms = "alarms: { format: wecom, language: en, webhook: { value: '\(url)' } }"
-        try reload(replacing: "clients:", with: "\(alarms)\nclients:")
+        for node in nodes {
+            let port = plan.relays.contains(.wechat) ? try node.relay(.wechat).port : wechat.port
+            let url = "http://127.0.0.1:\(port)/cgi-bin/message/send?access_token=\(token)"
+            let alarms = "alarms: { format: wecom, language: en, webhook: { value: '\(url)' } }"
+            try node.configure(replacing: "clients:", with: "\(alarms)\nclients:")
+        }
     }
 }
 

@@ -161,14 +161,24 @@ import Testing
     }
 
     @Test func `the leader reports a peer without Redis only if that peer cannot`() {
-        #expect(messagesAboutPeerWithoutRedis { _ in true } == [])
-        #expect(messagesAboutPeerWithoutRedis { _ in nil } == ["300 raised node-cannot-reach-redis"])
+        #expect(messagesAboutPeer(without: .redis) { _ in true } == [])
+        #expect(messagesAboutPeer(without: .redis) { _ in nil } == ["300 raised node-cannot-reach-redis"])
     }
 
-    @Test func `the leader sends no all-clear when only the peer's webhook has recovered`() {
-        let sent = messagesAboutPeerWithoutRedis { second in second >= 400 }
+    @Test func `the leader reports a peer without WeChat only if that peer cannot`() {
+        #expect(messagesAboutPeer(without: .wechat) { _ in true } == [])
+        #expect(
+            messagesAboutPeer(without: .wechat) { second in second < 60 } == ["120 raised node-cannot-reach-wechat"]
+        )
+    }
 
-        #expect(sent == ["300 raised node-cannot-reach-redis"])
+    @Test(arguments: [
+        (NodeFault.redis, "300 raised node-cannot-reach-redis"), (.wechat, "60 raised node-cannot-reach-wechat"),
+    ])
+    func `the leader sends no all-clear when only the peer's webhook has recovered`(fault: NodeFault, alarm: String) {
+        let sent = messagesAboutPeer(without: fault) { second in second >= 400 }
+
+        #expect(sent == [alarm])
     }
 
     @Test func `losing the token does not clear the ticket alarm`() {
@@ -258,11 +268,12 @@ import Testing
         messages { second in second < 100 ? [first] : [next] }
     }
 
-    private func messagesAboutPeerWithoutRedis(canSendAlarms: (_ second: Int) -> Bool?) -> [String] {
+    private func messagesAboutPeer(without fault: NodeFault, canSendAlarms: (_ second: Int) -> Bool?) -> [String] {
         var leader = MemberStatus(Member(name: NodeName("a"), incarnation: 1, address: ""), state: .up)
         leader.hasHeartbeat = true
         var peer = MemberStatus(Member(name: NodeName("b"), incarnation: 2, address: ""), state: .up)
-        peer.member.faults = [.redis]
+        peer.member.faults = [fault]
+        peer.hasHeartbeat = true
         var node = NodeState(me: leader.member)
         var source = MemberAlarms()
 

@@ -8,7 +8,7 @@ package import Localization
 /// This is sent in `Member.problems`, so its encoding must stay compatible across versions. See "Change what is stored"
 /// in `docs/CONTRIBUTING.md`.
 package struct ClusterProblem: Hashable, Codable, Sendable {
-    package let message: Message
+    package private(set) var message: Message
     package var credentialIDs: [CredentialID] = []
     /// See `Alarm.Subject.name`.
     package var subject: String?
@@ -99,12 +99,18 @@ package struct Diagnosis: Sendable {
 
     /// The problems posted by all nodes, without duplicates.
     ///
-    /// Entries that fail to decode are skipped, because they may come from a newer version.
+    /// The advice is not compared, because that of a relayed alarm can quote an older error than the original's.
     private var allPostedProblems: [ClusterProblem] {
         let local = (posted.own + posted.shared).map(ClusterProblem.init)
-        let encoded = snapshot.node.view.peers.flatMap(\.member.problems)
-        let remote = encoded.compactMap { try? JSON.decode(ClusterProblem.self, from: Array($0.utf8)) }
-        return (local + remote).grouped(by: \.self).map { $0[0] }
+        let remote = snapshot.node.view.peers.flatMap(\.member.decodedProblems)
+        return (local + remote).grouped(by: \.withoutAdvice).map { $0[0] }
+    }
+}
+
+extension Member {
+    /// The entries of `problems`, except those that fail to decode, which may come from a newer version.
+    var decodedProblems: [ClusterProblem] {
+        problems.compactMap { try? JSON.decode(ClusterProblem.self, from: Array($0.utf8)) }
     }
 }
 
@@ -116,6 +122,12 @@ extension ClusterProblem {
 
     init(_ group: AlarmGroup) {
         self.init(message: group.representative.withoutCallDetails.message, credentialIDs: group.credentialIDs)
+    }
+
+    fileprivate var withoutAdvice: ClusterProblem {
+        var problem = self
+        problem.message.advice = nil
+        return problem
     }
 }
 

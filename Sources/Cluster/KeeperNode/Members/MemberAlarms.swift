@@ -3,7 +3,7 @@ import Basics
 import KeeperCore
 import Localization
 
-/// Derives alarms from the view: members that are absent or keep crashing, and this node's broken links.
+/// Derives alarms from the view: members that are absent, keep crashing or are cut off, and this node's broken links.
 ///
 /// The `disk` fault has its alarm in `Callbacks`, and the `redis` fault in the core.
 struct MemberAlarms {
@@ -25,9 +25,11 @@ struct MemberAlarms {
     ///
     /// Taking it back would send a false all-clear.
     private var reported: Set<Incarnation> = []
+    /// The peers whose alarm about WeChat is being relayed.
+    private var relayed: Set<Incarnation> = []
 
     mutating func alarms(for node: NodeState, at now: Instant) -> AlarmBoard.Alarms {
-        let shared = Self.crashAlarms(node.view.members) + absenceAlarms(node, at: now)
+        let shared = Self.crashAlarms(node.view.members) + absenceAlarms(node, at: now) + relayedAlarms(node.view)
         return AlarmBoard.Alarms(own: Self.linkAlarms(node), shared: shared)
     }
 
@@ -80,11 +82,28 @@ struct MemberAlarms {
         return Array(alarms.prefix(Self.maxAbsenceAlarms))
     }
 
+    /// The alarms of peers that can reach neither WeChat nor the webhook, usually because they have lost the internet.
+    ///
+    /// An alarm is relayed until the peer reaches WeChat again. Dropping it when only the webhook recovers would send a
+    /// false all-clear.
+    private mutating func relayedAlarms(_ view: ClusterView) -> [Alarm] {
+        let withoutWeChat = view.peers.map(\.member).filter { $0.faults.contains(.wechat) }
+        let peers = withoutWeChat.filter { $0.canSendAlarms == false || relayed.contains($0.incarnation) }
+        relayed = Set(peers.map(\.incarnation))
+
+        return peers.map { peer in
+            // The peer's own message has its last error, but may not have fitted into its heartbeat.
+            let fallback = Message.nodeCannotReachWeChat(peer.name, failure: nil)
+            let original = peer.decodedProblems.map(\.message).first { $0.code == fallback.code }
+            return Alarm(original ?? fallback, name: peer.name.rawValue)
+        }
+    }
+
     private static func linkAlarms(_ node: NodeState) -> [Alarm] {
         let me = node.me
         var alarms: [Alarm] = []
         if me.faults.contains(.wechat) {
-            alarms.append(Alarm(.nodeCannotReachWeChat(me.name, failure: node.weChatFailure)))
+            alarms.append(Alarm(.nodeCannotReachWeChat(me.name, failure: node.weChatFailure), name: me.name.rawValue))
         }
         if me.faults.contains(.address) {
             alarms.append(Alarm(.nodeNotAllowed(me.name, apps: me.rejectedApps)))

@@ -26,4 +26,27 @@ import WeChatSimulator
             try await cluster.waitUntilAllNodesShow("everything is working")
         }
     }
+
+    @Test(.enabled(if: isLongRun, "needs --long"))
+    func `the leader announces a node that has lost both WeChat and the webhook`() async throws {
+        try await withCluster {
+            $0.startsNodes = false
+            $0.relays = [.wechat]
+        } do: { cluster in
+            try cluster.collectAlarms()
+            try await cluster.recover()
+            let cutOff = try await cluster.follower()
+            let summary = "node \(cutOff.name) cannot reach WeChat"
+
+            // A node notices the fault when a call fails.
+            try cutOff.relay(.wechat).cut(.refused)
+            let caller = cutOff.http.using(key: cluster.plan.callerKey)
+            try await caller.send("GET", "/cgi-bin/menu/get?appid=\(stable)")
+
+            try await eventually("the alarm arrives", within: .seconds(240)) { cluster.alarms.contains(summary) }
+            for node in cluster.nodes {
+                #expect(try await node.http.get("/status").text.ranges(of: summary).count == 1)
+            }
+        }
+    }
 }
