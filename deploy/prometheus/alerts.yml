@@ -84,7 +84,7 @@ groups:
           summary: 'Nodes that cannot reach Redis: {{ $value }}'
           description: >-
             Classic tokens cannot be renewed until Redis is back, and a node that restarts loses them. All other tokens
-            and the tickets are still renewed.
+            and the tickets are still renewed. If Redis is running, it may be stalling: see SLOWLOG GET.
           runbook: docs/guides/alarms.md
 
       - alert: WxkeeperRedisRejecting
@@ -271,8 +271,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot deliver its alarms'
-          description: Its console shows the webhook's response. Fix the cause, then run wxkeeper alarm test.
-          runbook: docs/guides/alarms.md
+          description: Its console shows the error. If the robot has a new URL, change it on every node.
+          runbook: docs/guides/alarms.md#change-the-robot
 
       - alert: WxkeeperDuplicateNodeName
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="duplicate-node-name"}) > 0

@@ -69,8 +69,11 @@ extension Message {
                 zh: "连不上 Redis\(optional: cause, prefix: "（", suffix: "）")"
             ),
             advice: Localized(
-                en: "restore Redis. Check the Redis process and the network",
-                zh: "请尽快恢复 Redis。重点检查 Redis 进程和网络"
+                en: """
+                    restore Redis. Check the Redis process and the network. If Redis is running, it may be stalling: \
+                    `SLOWLOG GET` shows its slow commands
+                    """,
+                zh: "请尽快恢复 Redis，重点检查 Redis 进程和网络。如果 Redis 仍在运行，可能是间歇性卡顿，请用 `SLOWLOG GET` 查看慢命令"
             ),
             consequence: .renewalHalted,
             cause: cause

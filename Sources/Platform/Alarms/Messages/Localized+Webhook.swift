@@ -56,14 +56,14 @@ extension Localized {
 
     fileprivate static let webhookAdvice = Localized(
         en: """
-            check alarms.webhook, alarms.format, alarms.secret and the bot's security settings. If you change the \
-            URL or any other alarms setting, restart the node once `wxkeeper check --config FILE` passes; a reload \
-            is not enough. Then test it with `wxkeeper alarm test --url NODE_URL`
+            check the node's DNS and firewall, the robot's security settings, alarms.webhook, alarms.format and \
+            alarms.secret. If you change the URL or another alarms setting, change it on every node and restart each \
+            one; a reload is not enough. The commands are in docs/guides/alarms.md#change-the-robot
             """,
         zh: """
-            请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
-            修改机器人地址或其他 alarms 配置后，先用 `wxkeeper check --config FILE` 检查，通过后重启节点（重新加载不会生效）。\
-            最后用 `wxkeeper alarm test --url 节点地址` 验证运行中的节点
+            请检查该节点的 DNS 和防火墙、机器人的安全设置，以及 alarms.webhook、alarms.format 和 alarms.secret。\
+            修改机器人地址或其他 alarms 配置时，每个节点都要修改并重启（重新加载不会生效），\
+            命令见 docs/zh/guides/alarms.md#更换机器人
             """
     )
 
