@@ -81,7 +81,8 @@ extension CredentialKeeper {
     /// The response when there is no usable token, or nil if the next fetch is soon enough for callers to wait for it.
     private func responseWithoutToken(since: Instant, _ context: NodeContext) -> RefreshResponse? {
         if let failure = retry.responseDuringBackoff(at: context.now) { return failure }
-        if isBlockedByDisk(since: since) { return retry.responseFromLastCall(at: context.now) }
+        // Only a classic token needs an announcement, and thus the disk, for its repair.
+        if policy.fetchRotates, isBlockedByDisk(since: since) { return retry.responseFromLastCall(at: context.now) }
         guard !activity.isBusy, let nextFetch = nextFetchTime(context) else { return nil }
 
         let wait = nextFetch - context.now
@@ -108,8 +109,9 @@ extension CredentialKeeper {
     /// The next announcement has to wait for the write that is failing, so the callers would only time out.
     private func isBlockedByDisk(since: Instant) -> Bool {
         guard case .announcementRejected(let rejection) = retry.backoff?.failure.reason else { return false }
+        let isFromDisk = rejection.redisReason == nil
         let hasFailedAgain = replication.failingSince != nil && replication.lastWriteEnd > since
-        return rejection.redisReason == nil && hasFailedAgain
+        return isFromDisk && hasFailedAgain
     }
 
     private func responseToRenewal(held: Fingerprint?, since: Instant, _ context: NodeContext) -> RefreshResponse? {

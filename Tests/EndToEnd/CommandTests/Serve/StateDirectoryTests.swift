@@ -1,9 +1,11 @@
 import TestSupport
 import Testing
+import WeChatSimulator
 
 /// Tests how a node uses its state directory.
 @Suite(.throttled, .serialized) struct StateDirectoryTests {
     private let serve = "wxkeeper serve --config a.yaml"
+    private let forcedRefresh = "WXKEEPER_KEY=\(clientKey) wxkeeper refresh \(appid) 2>&1"
     private let adminSection = "clients: [{ id: ops, key: { value: \(clientKey) }, can: [admin] }]\n"
 
     @Test func `a second node cannot use the same state directory`() async throws {
@@ -40,16 +42,27 @@ import Testing
         }
     }
 
-    @Test func `a single node that cannot save its state tells every caller why`() async throws {
-        try await Machine.with { machine in
-            try machine.configure(clientSection)
-            try await machine.serve("WXKEEPER_STATE=state \(serve)")
-            try await machine.run("mv state removed && rm -r removed && touch state").checked()
+    @Test(arguments: [true, false])
+    func `a single node that cannot save its state tells every caller why`(isForced: Bool) async throws {
+        try await withUnwritableState(api: "classic") { machine, report in
+            machine.wechat.revoke(appid)
 
-            for attempt in 1...2 {
-                let refresh = try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper refresh \(appid)")
-                #expect(refresh.errors.contains("cannot read or write"), "attempt \(attempt)")
+            // The second request comes after the first back-off.
+            for delay in [0, 1] {
+                let result = try await machine.run("sleep \(delay); \(isForced ? forcedRefresh : report)")
+                #expect(result.output.contains("cannot read or write"))
             }
+        }
+    }
+
+    @Test func `a single node that cannot save its state still repairs a stable token`() async throws {
+        try await withUnwritableState(api: "stable") { machine, report in
+            try await machine.run(forcedRefresh)
+            machine.wechat.revoke(appid)
+            // The node retries its write several times during this delay.
+            machine.wechat.arm(SimulatedFault(.delay, delayBefore: .seconds(1)))
+
+            #expect(try await machine.run(report).output.contains(#""refreshed":true"#))
         }
     }
 
@@ -99,6 +112,23 @@ import Testing
             try machine.configure(clusterSection(redis, secret: clientKey))
             let result = try await machine.run("echo \(clientKey) >client.key && \(check)")
             #expect(result.errors.contains("uses the cluster secret as its key"))
+        }
+    }
+
+    /// Starts a single node and breaks its state directory.
+    ///
+    /// `body` gets a command that reports the node's token.
+    private func withUnwritableState(api: String, _ body: (Machine, String) async throws -> Void) async throws {
+        try await Machine.with { machine in
+            try machine.configure(app: "api: \(api)", clientSection.replacing("read,", with: "read, refresh,"))
+            try await machine.serve("WXKEEPER_STATE=state \(serve)")
+            let token = try #require(machine.wechat.token(of: appid))
+            let report = """
+                curl -H 'Authorization: Bearer \(clientKey)' -d '{"access_token":"\(token)"}' \
+                \(machine.address)/token/refresh
+                """
+            try await machine.run("mv state removed && rm -r removed && touch state").checked()
+            try await body(machine, report)
         }
     }
 

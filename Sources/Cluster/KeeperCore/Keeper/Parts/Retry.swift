@@ -86,7 +86,7 @@ struct Retry {
 
     /// Whether Redis has rejected our announcement, but too briefly for that to count as a failed call.
     ///
-    /// An error from a single node's disk counts at once, because it rarely passes by itself.
+    /// An error from a single node's disk counts at once, because it rarely clears by itself.
     var isRetryingAnnouncement: Bool {
         guard case .announcementRejected(.redis) = lastFailure?.reason else { return false }
         return rejections?.isBrief == true
