@@ -55,7 +55,7 @@ package enum TokenRoutes {
             Route(.get, "/cgi-bin/gettoken", for: .sdk, read: dropIn.weComToken),
             Route(.get, "/cgi-bin/ticket/getticket", for: .sdk, read: dropIn.ticket),
             Route(.get, "/cgi-bin/ticket/get", for: .sdk, read: dropIn.weComAppTicket),
-            Route(.get, "/cgi-bin/get_jsapi_ticket", for: .sdk, read: dropIn.weComTicket),
+            Route(.get, "/cgi-bin/get_jsapi_ticket", for: .sdk, read: dropIn.weComCorporationTicket),
 
             Route(.get, "/livez", for: .anyone, use: health.liveness).madePublic(),
             Route(.get, "/readyz", for: .anyone, parameters: ["strict"], use: health.readiness),

@@ -99,7 +99,7 @@ package struct Diagnosis: Sendable {
 
     /// The problems posted by all nodes, without duplicates.
     ///
-    /// The advice is not compared, because that of a relayed alarm can quote an older error than the original's.
+    /// Ignores the advice, because a relayed alarm may quote an older error than the peer's own.
     private var allPostedProblems: [ClusterProblem] {
         let local = (posted.own + posted.shared).map(ClusterProblem.init)
         let remote = snapshot.node.view.peers.flatMap(\.member.decodedProblems)

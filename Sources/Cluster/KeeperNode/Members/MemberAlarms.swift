@@ -92,7 +92,7 @@ struct MemberAlarms {
         relayed = Set(peers.map(\.incarnation))
 
         return peers.map { peer in
-            // The peer's own message has its last error, but may not have fitted into its heartbeat.
+            // The peer's own message has its last error, but may not fit in its heartbeat.
             let fallback = Message.nodeCannotReachWeChat(peer.name, failure: nil)
             let original = peer.decodedProblems.map(\.message).first { $0.code == fallback.code }
             return Alarm(original ?? fallback, name: peer.name.rawValue)

@@ -39,7 +39,7 @@ extension Message {
                 wxkeeper does not keep sdk_ticket (type=2). Read the real access_token from /token, and request the \
                 ticket from WeChat directly
                 """,
-            zh: "wxkeeper 不管理 sdk_ticket（type=2），请从 /token 读取真实的 access_token，再直接向微信获取"
+            zh: "wxkeeper 不管理 sdk_ticket（type=2），请从 /token 读取真实的 access_token，再用它直接向微信获取该 ticket"
         )
         return Message(
             code: "ticket-type",

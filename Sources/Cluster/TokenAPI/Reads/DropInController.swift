@@ -204,7 +204,7 @@ struct DropInController: Sendable {
     }
 
     /// WeCom's `GET /cgi-bin/get_jsapi_ticket`.
-    func weComTicket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
+    func weComCorporationTicket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         try ticket(named: TicketType.jsapi.rawValue, for: request, parameters: request.parameters)
     }
 
