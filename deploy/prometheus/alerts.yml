@@ -271,8 +271,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot deliver its alarms'
-          description: Its console shows the error. If the robot has a new URL, change it on every node.
-          runbook: docs/guides/alarms.md#change-the-robot
+          description: >-
+            Its console shows the error. Check its DNS and firewall. If the robot has a new URL, change it on every
+            node.
+          runbook: docs/guides/alarms.md
 
       - alert: WxkeeperDuplicateNodeName
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="duplicate-node-name"}) > 0
