@@ -45,7 +45,8 @@ import WeChatSimulator
 
             try await eventually("the alarm arrives", within: .seconds(240)) { cluster.alarms.contains(summary) }
             for node in cluster.nodes {
-                #expect(try await node.http.get("/status").text.ranges(of: summary).count == 1)
+                let status = try await node.http.get("/status").text
+                #expect(status.ranges(of: #""code":"node-cannot-reach-wechat""#).count == 1)
             }
         }
     }
