@@ -161,7 +161,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             name: "KeeperRegistry",
             dependencies: [
                 "Alarms", "Basics", "KeeperConfiguration", "KeeperCore", "KeeperStore", "Localization", "Storage",
-                "Threads",
+                "Threads", .heap,
             ]
         ),
         .target(
@@ -244,6 +244,7 @@ let folders: KeyValuePairs<String, [Target]> = [
                 .embedInCode("Page/Shell/main.js"),
                 .embedInCode("Page/Views/appForms.js"),
                 .embedInCode("Page/Views/apps.js"),
+                .embedInCode("Page/Views/audit.js"),
                 .embedInCode("Page/Views/callbackForms.js"),
                 .embedInCode("Page/Views/callbacks.js"),
                 .embedInCode("Page/Views/calls.js"),
@@ -402,8 +403,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(
             name: "TokenAPITests",
             dependencies: [
-                "Basics", "HTTPServer", "KeeperCore", "KeeperNode", "KeeperServer", "Localization", "ServerFixtures",
-                "TestSupport", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore,
+                "Basics", "HTTPServer", "KeeperCore", "KeeperNode", "KeeperRegistry", "KeeperServer", "Localization",
+                "ServerFixtures", "TestSupport", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore,
             ]
         ),
         .testTarget(
@@ -430,8 +431,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(
             name: "ConsoleTests",
             dependencies: [
-                "Basics", "HTTPServer", "KeeperConfiguration", "KeeperServer", "ServerFixtures", "Storage",
-                "TestSupport", .nioHTTP1,
+                "Basics", "HTTPServer", "KeeperConfiguration", "KeeperRegistry", "KeeperServer", "ServerFixtures",
+                "Storage", "TestSupport", .nioHTTP1,
             ]
         ),
         .testTarget(

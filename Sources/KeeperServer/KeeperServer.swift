@@ -63,7 +63,7 @@ package struct KeeperServer: Sendable {
             resources: resources,
             logger: logger
         )
-        routes += ConsoleRoutes.all(resources: resources, endSession: node.end)
+        routes += ConsoleRoutes.all(resources: resources, recordLogin: node.recordLogin, endSession: node.end)
         routes += AdminController(node: node, traffic: traffic, resources: resources).routes
         routes += callLog.routes
         routes += callbacks.routes

@@ -6,6 +6,9 @@ info:
     Manages WeChat access tokens and tickets. Any node can serve any request, and returns its name in `X-Wxkeeper-Node`.
     Send `Accept-Language: zh` for messages in Chinese. On paths that need a key, an unknown parameter is an error.
 
+    A client with a list of `apps` sees and operates only those, and gets 403 for what affects the whole cluster.
+    A monitor, which has `can: [observe]` and `apps: []`, sees everything.
+
     Clients with the `call` permission can also call WeChat's other APIs here, as described in WeChat's documentation.
     They send a pass or their key as `access_token`, or the key as a `Bearer` token. Basic authentication from
     browsers and operators is rejected.
@@ -488,12 +491,16 @@ paths:
   /history:
     get:
       operationId: getHistory
-      summary: List leader changes, token rotations, and changes to apps and clients
-      description: The `rid` of a failed fetch is left out, because it can reveal the AppSecret. See the node's log.
+      summary: List leader changes, token rotations, and who changed what
+      description: >-
+        Keeps the last 10,000 changes, 2,000 operator requests and 2,000 logins, even if Redis loses its data. The `rid`
+        of a failed fetch is left out, because it can reveal the AppSecret. See the node's log.
       tags: [observation]
       parameters:
         - { name: appid, in: query, description: Only this app's rotations and changes., schema: { type: string } }
-        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 2000, default: 50 } }
+        - { name: client, in: query, description: "What it did, and the changes to it.", schema: { type: string } }
+        - { name: since, in: query, schema: { type: string, format: date-time } }
+        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 10000, default: 50 } }
       responses:
         "200":
           description: The history, newest first. Every node returns the same entries.
@@ -501,11 +508,13 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [terms, rotations, changes]
+                required: [terms, rotations, changes, logins]
                 properties:
                   terms: { type: array, items: { $ref: "#/components/schemas/Event" } }
                   rotations: { type: array, items: { $ref: "#/components/schemas/Event" } }
                   changes: { type: array, items: { $ref: "#/components/schemas/Event" } }
+                  logins: { type: array, items: { $ref: "#/components/schemas/Event" } }
+                  error: { type: string, description: "Set if the store is unavailable, and only the audit trail is listed." }
         default: { $ref: "#/components/responses/Failure" }
   /calls:
     get:
@@ -516,7 +525,7 @@ paths:
       parameters:
         - name: search
           in: query
-          description: An exact errcode, or part of a rid, path, client, appid, node or error.
+          description: An exact errcode, or part of a rid, path, client, address, appid, node or error.
           schema: { type: string }
         - { name: client, in: query, schema: { type: string } }
         - { name: appid, in: query, schema: { type: string } }
@@ -541,6 +550,7 @@ paths:
                         at: { type: string, format: date-time }
                         node: { type: string }
                         client: { type: string, description: Empty for a call that needs no key. }
+                        address: { type: string, description: Where the call came from. }
                         appid: { type: string, description: Empty if the call has no app. }
                         path: { type: string, description: A segment that is not a word is shown as `*`. }
                         status: { type: integer, description: The HTTP status returned to the caller. }
@@ -569,7 +579,7 @@ paths:
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 10000, default: 10000 } }
       responses:
         "200":
-          description: Most calls first. Filters and `limit` apply only to `usage`, not to `hours` or `clients`.
+          description: Most calls first. Filters and `limit` apply only to `usage`. A confined client gets no `hours`.
           content:
             application/json:
               schema:
@@ -1126,6 +1136,7 @@ components:
           additionalProperties: { type: integer, format: int64 }
         client: { type: string, description: The id of the requesting client. }
         client_apps: { type: array, items: { type: string }, description: "Its `apps`, unless it has all." }
+        is_confined: { type: boolean, description: Whether it sees and operates only `client_apps`. }
         can_operate: { type: boolean }
         can_admin: { type: boolean }
         accepts_changes: { type: boolean, description: False without Redis or without a writable `node.state`. }
@@ -1266,7 +1277,7 @@ components:
         The same client settings as in the configuration file, except `key`. An admin cannot be given a list of `apps`.
         A request may include the read-only fields of a response, which are ignored.
       properties:
-        apps: { oneOf: [{ const: all }, $ref: "#/components/schemas/Names"] }
+        apps: { oneOf: [{ enum: [all, none] }, $ref: "#/components/schemas/Names"] }
         can: { type: [array, "null"], items: { enum: [read, refresh, login, call, listen, observe, operate, admin] } }
         calls: { $ref: "#/components/schemas/Names" }
         from: { $ref: "#/components/schemas/Names" }
@@ -1394,11 +1405,25 @@ components:
       properties:
         at_ms: { type: integer, format: int64 }
         node: { type: string }
-        type: { type: string, enum: [takeover, step-down, crash, membership, rotation, repair, operator-request, change] }
+        type:
+          type: string
+          enum: [takeover, step-down, crash, membership, rotation, repair, operator-request, change, login, secret-rotation]
         outcome: { type: string, enum: [started, succeeded, failed] }
         summary: { type: string }
         reason: { type: string }
         client: { type: string }
+        address: { type: string, description: Where the client's request came from. }
+        settings:
+          type: array
+          description: What a change did to each setting. Of two long lists, only the items that differ are shown.
+          items:
+            type: object
+            required: [name]
+            properties:
+              name: { type: string, examples: [limits.calls] }
+              old: { type: string }
+              new: { type: string }
+              secret: { type: boolean, description: "The change is in a secret, which is not shown." }
         epoch: { type: integer, format: int64 }
         appid: { type: string }
         name: { type: string }

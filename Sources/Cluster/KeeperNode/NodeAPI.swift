@@ -1,4 +1,5 @@
 package import Alarms
+package import Basics
 package import KeeperConfiguration
 package import KeeperCore
 package import KeeperRegistry
@@ -83,10 +84,8 @@ package protocol NodeAPI: Sendable {
     /// The node's metrics since it started.
     var measurements: NodeMetrics { get }
 
-    /// Returns the newest `limit` entries from each history list.
-    ///
-    /// The result is cached for up to a second. If `app` is given, the rotations and changes are limited to that app.
-    func history(of app: AppID?, limit: Int) async throws(StoreError) -> History
+    /// Returns the newest matching entries of each history list, up to a second late.
+    func history(matching query: HistoryQuery) async -> History
 
     /// Where the rest of the program posts its alarms.
     var alarmBoard: AlarmBoard { get }
@@ -101,8 +100,8 @@ package protocol NodeAPI: Sendable {
 
     /// Gives up the lease, and waits up to eight seconds for another node to take it.
     ///
-    /// The history records `client` as the requester. `successor` gets the first chance, if it is given.
-    func stepDown(to successor: NodeName?, for client: String) async -> StepDownOutcome
+    /// The history records the `author`. `successor` gets the first chance, if it is given.
+    func stepDown(to successor: NodeName?, for author: HistoryEntry.Author) async -> StepDownOutcome
 
     /// Asks another node to run `stepDown(to:for:)`.
     ///
@@ -110,7 +109,7 @@ package protocol NodeAPI: Sendable {
     func askToStepDown(
         _ leader: Member,
         to successor: NodeName?,
-        for client: String
+        for author: HistoryEntry.Author
     ) async throws(Message) -> StepDownOutcome
 
     /// Tests whether this node can fetch its tokens, or returns nil if it does not lead.
@@ -124,8 +123,8 @@ package protocol NodeAPI: Sendable {
     /// A failure raises an alarm, and a success clears it. Returns nil if no webhook is configured.
     func sendTestAlarm() async -> Webhook.Delivery?
 
-    /// Records in the history that a client is about to force a refresh.
-    func recordForcedRefresh(of id: CredentialID, by client: String)
+    /// Adds what an operator has done to the audit trail and the log.
+    func record(_ entry: HistoryEntry)
 
     // MARK: Members
 
@@ -161,4 +160,9 @@ package protocol NodeAPI: Sendable {
 extension NodeAPI {
     /// Who is up.
     package var view: ClusterView { state.view }
+
+    package func recordLogin(of client: String, from address: IPAddress) {
+        let author = HistoryEntry.Author(client: client, address: address.description)
+        record(HistoryEntry(.loggedIn(client: client), by: author))
+    }
 }

@@ -96,8 +96,8 @@ package final class NodeService: Sendable {
             directory: directory,
             clock: clock
         )
-        historyWriter = HistoryWriter(store: store, logger: logger)
-        historyReader = HistoryReader(store: store)
+        historyWriter = HistoryWriter(store: store, registrar: registrar, logger: logger)
+        historyReader = HistoryReader(store: store, registrar: registrar)
         reporter = Reporter(
             node: name,
             isSingleNode: isSingleNode,
@@ -143,6 +143,8 @@ package final class NodeService: Sendable {
             puller: puller,
             table: table,
             inbox: inbox,
+            reporter: reporter,
+            members: memberMonitor,
             clock: clock
         )
         let performer = ActionPerformer(
@@ -183,6 +185,7 @@ package final class NodeService: Sendable {
             group.addTask { await self.puller.run() }
             group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
+            group.addTask { await self.historyReader.importChanges() }
             group.addTask { await self.mirrors.run(knowsAllApps: self.knowsAllApps) }
             group.addTask { await self.memberMonitor.run() }
             group.addTask { await self.alarmMonitor.run() }
@@ -386,11 +389,11 @@ extension NodeService: NodeAPI {
         processDetails.recordKeyUses(areSaved: areSaved)
     }
 
-    package func history(of app: AppID?, limit: Int) async throws(StoreError) -> History {
-        try await historyReader.read(of: app, limit: limit)
+    package func history(matching query: HistoryQuery) async -> History {
+        await historyReader.read(query)
     }
 
-    package func stepDown(to successor: NodeName? = nil, for client: String) async -> StepDownOutcome {
+    package func stepDown(to successor: NodeName? = nil, for author: HistoryEntry.Author) async -> StepDownOutcome {
         if table.node.stepDownRejection(to: successor, at: clock.now) == .noPeer {
             await inbox.refreshPeers(now: clock.now)
         }
@@ -398,8 +401,7 @@ extension NodeService: NodeAPI {
         let start = clock.now
         if let rejection = table.node.stepDownRejection(to: successor, at: start) { return rejection }
 
-        let entry = HistoryEntry(.requestedStepDown(client: client), client: client)
-        inbox.post(.operatorRequest(entry))
+        record(HistoryEntry(.requestedStepDown(client: author.client), by: author))
         let event = successor.map(Event.handOver) ?? .stepDown
         let stateAfterHandover = await withTimeout(Self.stepDownTimeout) {
             await self.inbox.send(event, until: { $0.state.completedStepDown(since: start) != nil })
@@ -410,9 +412,9 @@ extension NodeService: NodeAPI {
     package func askToStepDown(
         _ leader: Member,
         to successor: NodeName?,
-        for client: String
+        for author: HistoryEntry.Author
     ) async throws(Message) -> StepDownOutcome {
-        try await peers.askToStepDown(leader, to: successor, for: client)
+        try await peers.askToStepDown(leader, to: successor, for: author)
     }
 
     package func testFetches() async -> FetchTest? {
@@ -453,8 +455,7 @@ extension NodeService: NodeAPI {
         await alarmMonitor.sendTest()
     }
 
-    package func recordForcedRefresh(of id: CredentialID, by client: String) {
-        let entry = HistoryEntry(.forcedRefresh(client: client), client: client, app: id)
+    package func record(_ entry: HistoryEntry) {
         inbox.post(.operatorRequest(entry))
     }
 }

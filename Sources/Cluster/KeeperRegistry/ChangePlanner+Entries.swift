@@ -28,8 +28,9 @@ extension ChangePlanner {
             }
 
             var settings = previous.settings
-            let listed = settings?.members["apps"]?.items ?? []
-            settings?[at: ["apps"]] = .list(listed.filter { $0 != .text(app.rawValue) })
+            let others = (settings?.members["apps"]?.items ?? []).filter { $0 != .text(app.rawValue) }
+            let wouldBeMonitor = others.isEmpty && client.permissions == [.observe]
+            settings?[at: ["apps"]] = wouldBeMonitor ? .text("none") : .list(others)
             return RegistryEntry(.init(header: nextHeader(for: .item(item)), settings: settings, keys: previous.keys))
         }
     }

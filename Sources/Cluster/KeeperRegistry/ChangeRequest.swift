@@ -33,6 +33,9 @@ package struct ChangeRequest: Sendable {
     /// The digest of the key that the client authenticated with.
     package let authorKey: [UInt8]
     package var authorAddress: IPAddress?
+    /// For the audit trail: the node that received the request, and when, as in `HistoryEntry`.
+    package var node = ""
+    package var atMs: Int64 = 0
     /// Whether the client presented a console session rather than the key itself.
     package var isFromSession = false
     package var precondition: Precondition?
@@ -69,6 +72,8 @@ package struct Change: Sendable {
     package var key: Secret?
     /// Further entries for the history, which follow the `summary`.
     package var details: [DirectoryChange] = []
+    /// What the audit trail says about the change, once it is made.
+    package var records: [HistoryEntry] = []
 
     /// The app as the change defines it, or nil if the change does not add or edit an app.
     package var app: App? {

@@ -122,8 +122,7 @@ struct LogFollower: Sendable {
         // Compaction keeps only the first batch. Every node, including this one, sees the rest as lost and writes it
         // back.
         let names = needsCompaction ? Set(registry.entries.keys) : missingFromLog
-        // Definitions go last, so that a node that reads a partial log does not accept a revoked key.
-        let ordered = Array(names.filter { !$0.isDefinition }) + names.filter(\.isDefinition)
+        let ordered = names.sorted { $0.turnInLog < $1.turnInLog }
         let batch = Self.firstBatch(of: ordered.lazy.compactMap { registry.entries[$0] })
         _ = try await log.append(batch, at: position, isReplacing: needsCompaction)
         return false
@@ -158,8 +157,14 @@ struct LogFollower: Sendable {
 }
 
 extension RegistryEntry.Name {
-    fileprivate var isDefinition: Bool {
-        guard case .item = self else { return false }
-        return true
+    /// Definitions follow revocations, so that a node that reads a partial log does not accept a revoked key.
+    ///
+    /// The audit trail may be long, and no request depends on it.
+    fileprivate var turnInLog: Int {
+        switch self {
+        case .item: 1
+        case .audit: 2
+        default: 0
+        }
     }
 }

@@ -62,12 +62,15 @@ package final class Registrar: Sendable {
     /// How long a change may wait for its turn, and for the store to settle.
     private static let commitTimeout = Duration.seconds(8)
     private static let catchUpTimeout = Duration.seconds(2)
+    private static let maxPendingRecords = 2000
     private static let startupRetries = 2
     private static let retryPause = Duration.milliseconds(20)
 
     /// `run` moves the replica out of here.
     private let unstartedReplica: Mutex<Replica?>
     private let latestState: Mutex<State>
+    /// The audit records that wait for the next poll.
+    private let pendingRecords = Mutex<[HistoryEntry]>([])
     /// This queue is bounded by the server, which limits the number of concurrent changes.
     private let jobs = AsyncStream<Job>.makeStream()
 
@@ -113,6 +116,7 @@ package final class Registrar: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask {
                 while await Task.pause(for: Self.pollPeriod) {
+                    await self.saveRecords()
                     await self.synchronize()
                 }
             }
@@ -137,6 +141,28 @@ package final class Registrar: Sendable {
     /// Ends a console session, and returns the header of its entry, or nil if the registrar has stopped.
     package func end(_ session: ConsoleSession) async -> RegistryEntry.Header? {
         await enqueue { await $0.end(session) }
+    }
+
+    /// Adds a record to the audit trail at the next poll, so that a flood of them cannot delay a revocation.
+    package func audit(_ record: HistoryEntry) {
+        pendingRecords.withLock { records in
+            guard records.count < Self.maxPendingRecords else { return }
+            records.append(record)
+        }
+    }
+
+    /// Saves the records from `audit` now.
+    package func saveRecords() async {
+        let records = pendingRecords.withLock { exchange(&$0, with: []) }
+        guard !records.isEmpty else { return }
+        await enqueue { await $0.audit(records) }
+    }
+
+    /// Adds the changes from the history of format 1 to the audit trail, unless it has them already.
+    package func importRecords(_ records: [HistoryEntry]) async {
+        guard !records.isEmpty else { return }
+        let entries = records.map(RegistryEntry.init(importing:))
+        await enqueue { await $0.adopt(entries) }
     }
 
     /// Replaces the apps and clients that come from the configuration file.

@@ -5,8 +5,8 @@ package import KeeperCore
 /// The run-time changes to apps, clients and keys, layered on top of a node's configuration file.
 ///
 /// The registry is a map that keeps the winning entry for each name (see `RegistryEntry.supersedes`), and deletes only
-/// expired sessions and callback keys. Nodes that have seen the same entries therefore agree, regardless of order and
-/// duplicates, and replaying an old entry changes nothing.
+/// expired sessions and callback keys, and the oldest audit records. Nodes that have seen the same entries therefore
+/// agree, regardless of order and duplicates, and replaying an old entry changes nothing.
 package struct Registry: Sendable {
     /// Where an app or a client is defined, and therefore where it has to be changed.
     package enum Source: String, Codable, Sendable {
@@ -22,6 +22,7 @@ package struct Registry: Sendable {
     private(set) var entries: [RegistryEntry.Name: RegistryEntry] = [:]
     /// The names of the `replacement` entries, by the digest of the key that they replace.
     private(set) var replacements: [String: Set<RegistryEntry.Name>] = [:]
+    private(set) var trail = AuditTrail()
     /// Sessions and callback keys that expired before this Unix time need no entry.
     private var horizon = 0
 
@@ -37,6 +38,8 @@ package struct Registry: Sendable {
         if let known = entries[name] {
             guard entry.supersedes(known) else { return false }
             digest.toggle(known)
+        } else if !makeRoom(for: entry) {
+            return false
         }
 
         entries[name] = entry
@@ -45,6 +48,18 @@ package struct Registry: Sendable {
             replacements[replacement.replaces, default: []].insert(name)
         }
         return true
+    }
+
+    /// Deletes the oldest audit record if a new entry needs its place, or returns false if that entry is the oldest.
+    private mutating func makeRoom(for entry: RegistryEntry) -> Bool {
+        guard case .audit(let id) = entry.header.name, case .audit(let record) = entry.content else { return true }
+        guard let section = AuditTrail.Section(of: record) else { return false }
+
+        let oldest = trail.add(id: id, counter: entry.header.version.counter, to: section)
+        if let oldest, let deleted = entries.removeValue(forKey: .audit(id: oldest)) {
+            digest.toggle(deleted)
+        }
+        return oldest != id
     }
 
     /// Deletes the sessions and callback keys that expired before a Unix time, and returns whether there were any.

@@ -2,7 +2,7 @@ import Basics
 import KeeperConfiguration
 package import KeeperCore
 
-/// The latest state of one app or client, or a lasting fact about one key, subscriber or session.
+/// The latest state of one app or client, or a lasting fact about one key, subscriber or session, or an audit record.
 package struct RegistryEntry: Sendable, CustomReflectable {
     /// What an entry is about.
     package enum Name: Hashable, Codable, Sendable {
@@ -19,6 +19,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         case session(id: String)
         /// Callback keys that have been replaced, identified by their `CallbackKeyPair.digest`.
         case callbackKeys(digest: String)
+        /// A record in the audit trail, which never changes.
+        case audit(id: String)
     }
 
     /// Orders entries that have the same name.
@@ -96,6 +98,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         var owner: String?
         var replacement: Replacement?
         var callbackKeys: CallbackKeyPair?
+        var record: HistoryEntry?
     }
 
     indirect enum Content {
@@ -108,6 +111,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         /// Ends the sessions with this id that expire at or before the time.
         case sessionEnd(Int, owner: String?)
         case previousKeys(PreviousCallbackKeys)
+        case audit(HistoryEntry)
         case removed
         /// The settings were written by a newer version and are not valid in this one.
         case unusable
@@ -183,6 +187,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         case .callbackKeys:
             guard let pair = stored.callbackKeys, let end = stored.end else { return nil }
             return .previousKeys(PreviousCallbackKeys(pair, end: end))
+        case .audit:
+            return stored.record.map(Content.audit)
         case .item where stored.header.version.counter == .max:
             // No later version could remove it. A key needs no later version, because its earliest expiry wins.
             return .removed

@@ -64,6 +64,11 @@ struct Replica: Sendable {
         await saveIfDue()
     }
 
+    /// Adds records to the audit trail, even without Redis or a working disk.
+    mutating func audit(_ records: [HistoryEntry]) async {
+        await adopt(state.registry.entries(recording: records, versionID: .random(in: 0 ... .max)))
+    }
+
     mutating func reload(_ file: Configuration) async {
         let formerKeys = state.registry.fileCallbackKeys
         state.registry.setFile(file)
@@ -170,6 +175,7 @@ struct Replica: Sendable {
     private mutating func publishChanges(in names: Set<RegistryEntry.Name>) async {
         guard !names.isEmpty else { return }
         isSaved = false
+        guard !names.allSatisfy(\.isAudit) else { return }
         await publish(changedApps: Set(names.compactMap(\.app)))
     }
 
@@ -202,14 +208,20 @@ struct Replica: Sendable {
     ///
     /// Returns nil if nothing was done and a retry may succeed shortly.
     mutating func commit(_ request: ChangeRequest) async throws(ChangeRejection) -> Change? {
-        guard let change = try await plan(request) else { return nil }
+        guard var change = try await plan(request) else { return nil }
         guard !change.entries.isEmpty else { return change }
 
         var next = state.registry
         for entry in change.entries {
             next.merge(entry)
         }
-        guard try await store(change, resultingIn: next) else { return nil }
+        // The records are written together with the change, so that neither exists without the other.
+        change.records = request.records(of: change, from: state.registry, to: next)
+        let audit = next.entries(recording: change.records, versionID: .random(in: 0 ... .max))
+        for entry in audit {
+            next.merge(entry)
+        }
+        guard try await store(audit + change.entries, of: change, resultingIn: next) else { return nil }
 
         state.registry = next
         await publish(changedApps: Set(change.entries.compactMap(\.header.name.app)))
@@ -228,7 +240,11 @@ struct Replica: Sendable {
     }
 
     /// Writes the change to the log and the disk, or returns false if another node's change came first.
-    private mutating func store(_ change: Change, resultingIn next: Registry) async throws(ChangeRejection) -> Bool {
+    private mutating func store(
+        _ entries: [RegistryEntry],
+        of change: Change,
+        resultingIn next: Registry
+    ) async throws(ChangeRejection) -> Bool {
         do {
             try await checkDisk()
         } catch {
@@ -238,7 +254,7 @@ struct Replica: Sendable {
         var failure = state.storeError
         if failure == nil {
             do {
-                if try await follower?.append(change.entries) == false { return false }
+                if try await follower?.append(entries) == false { return false }
             } catch {
                 failure = error
             }
@@ -248,7 +264,7 @@ struct Replica: Sendable {
                 // Only an error reply from the store proves that nothing was written.
                 throw error.rejection == nil ? .unconfirmed(change.summary) : .storeUnavailable(error)
             }
-            follower?.expect(change.entries.map(\.header.name))
+            follower?.expect(entries.map(\.header.name))
         }
 
         do {
@@ -290,7 +306,12 @@ extension RegistryEntry.Name {
     fileprivate var app: AppID? {
         switch self {
         case .item(.app(let id)), .subscriber(_, let id): id
-        case .item(.client), .key, .replacementKey, .session, .callbackKeys: nil
+        case .item(.client), .key, .replacementKey, .session, .callbackKeys, .audit: nil
         }
+    }
+
+    fileprivate var isAudit: Bool {
+        guard case .audit = self else { return false }
+        return true
     }
 }

@@ -7,7 +7,7 @@ package enum HistoryList: String, Codable, Sendable, CaseIterable {
     /// Leadership changes.
     case terms
     case rotations
-    /// App and client changes made by administrators.
+    /// The changes to apps and clients in format 1. A starting node copies them to the audit trail.
     case changes
 
     package static let maxEntryBytes = 4096

@@ -6,6 +6,7 @@ import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
 import KeeperNode
+import KeeperRegistry
 import Localization
 import Storage
 import WeChatAPI
@@ -71,8 +72,22 @@ struct OperateController: Sendable {
 
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
-        node.recordForcedRefresh(of: CredentialID(app.id, ticket: ticket), by: client.id)
-        let result = try await tokens.refresh(app, ticket: ticket, because: .forced)
+        let author = try context.author()
+        func record(wasReplaced: Bool, failure: Message?) {
+            let event = HistoryEvent.forcedRefreshEnded(client: client.id, wasReplaced: wasReplaced)
+            var entry = HistoryEntry(event, by: author, app: CredentialID(app.id, ticket: ticket))
+            entry.failure = failure?.summary
+            node.record(entry)
+        }
+        let result: Tokens.RefreshResult
+        do {
+            result = try await tokens.refresh(app, ticket: ticket, because: .forced)
+        } catch {
+            record(wasReplaced: false, failure: error.message)
+            throw error
+        }
+        record(wasReplaced: result.wasRefreshed, failure: nil)
+
         let credential = result.reading.credential
         let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
         let refreshed = Refreshed(
@@ -88,13 +103,13 @@ struct OperateController: Sendable {
 
     /// `POST /operate/step-down`: responds once another node is the leader.
     func stepDown(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let client = try context.requireClient()
+        let author = try context.author()
         let successor = try await successor(in: request)
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
         let start = node.now
 
-        switch try await requestLeaderStepDown(to: successor, for: client) {
+        switch try await requestLeaderStepDown(to: successor, for: author) {
         case .handedOver(let leader, let epoch, let gap):
             if let successor, leader != successor {
                 throw APIError(.conflict, .stepDownWentElsewhere(to: leader, insteadOf: successor))
@@ -200,14 +215,20 @@ struct OperateController: Sendable {
     /// leader, so we leave it alone.
     private func requestLeaderStepDown(
         to successor: NodeName?,
-        for client: Client
+        for author: HistoryEntry.Author
     ) async throws(APIError) -> StepDownOutcome {
-        let outcome = await node.stepDown(to: successor, for: client.id)
+        let outcome = await node.stepDown(to: successor, for: author)
         guard case .notLeader(let leader?) = outcome else { return outcome }
         do {
-            return try await node.askToStepDown(leader, to: successor, for: client.id)
+            return try await node.askToStepDown(leader, to: successor, for: author)
         } catch {
             throw APIError(.badGateway, .stepDownNoResponse(cause: error))
         }
+    }
+}
+
+extension RouteContext {
+    fileprivate func author() throws(APIError) -> HistoryEntry.Author {
+        HistoryEntry.Author(client: try requireClient().id, address: requester.address.description)
     }
 }

@@ -61,12 +61,20 @@ package enum TokenRoutes {
             Route(.get, "/readyz", for: .anyone, parameters: ["strict"], use: health.readiness),
             Route(.get, "/health", for: .anyone, parameters: ["strict"], use: health.readiness),
             Route(.get, "/leader", for: .anyone, use: health.leadership),
-            Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status),
-            Route(.get, "/history", for: observer, parameters: ["appid", "limit"], use: status.history),
+            Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status)
+                .scoped(),
+            Route(
+                .get,
+                "/history",
+                for: observer,
+                parameters: ["appid", "client", "since", "limit"],
+                use: status.history
+            )
+            .scoped(),
 
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
             Route(.post, "/operate/test-fetches", for: .client(.operate), use: operate.testFetches),
-            Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
+            Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh).scoped(),
             Route(.post, "/operate/remove-node", for: .client(.operate), use: operate.removeNode),
             Route(.post, "/operate/alarm-test", for: .client(.operate), use: operate.testAlarm),
 

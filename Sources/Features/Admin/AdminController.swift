@@ -34,14 +34,14 @@ package struct AdminController: Sendable {
         let observer = Route.Audience.client(.observe)
         let administrator = Route.Audience.client(.admin)
         return [
-            Route(.get, "/admin/clients", for: observer, use: listClients),
-            Route(.get, "/admin/clients/{name}", for: observer, use: showClient),
+            Route(.get, "/admin/clients", for: observer, use: listClients).scoped(),
+            Route(.get, "/admin/clients/{name}", for: observer, use: showClient).scoped(),
             Route(.put, "/admin/clients/{name}", for: administrator, parameters: ["force"], use: putClient),
             Route(.delete, "/admin/clients/{name}", for: administrator, parameters: ["force"], use: revokeClient),
             Route(.post, "/admin/clients/{name}/rotate", for: administrator, use: rotateKey),
 
-            Route(.get, "/admin/apps", for: observer, use: listApps),
-            Route(.get, "/admin/apps/{name}", for: observer, use: showApp),
+            Route(.get, "/admin/apps", for: observer, use: listApps).scoped(),
+            Route(.get, "/admin/apps/{name}", for: observer, use: showApp).scoped(),
             Route(.put, "/admin/apps/{name}", for: administrator, parameters: ["force"], use: putApp),
             Route(.delete, "/admin/apps/{name}", for: administrator, use: removeApp),
             Route(.post, "/admin/apps/{name}/callback/grace", for: administrator, use: setCallbackGrace),
@@ -54,7 +54,8 @@ package struct AdminController: Sendable {
     func listClients(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let slot = try renderQueue.admit(context)
         let state = node.registryState
-        let clients = state.directory.configuration.clients
+        let scope = try context.scope()
+        let clients = state.directory.configuration.clients.compactMap(scope.view)
         let keyUses = await keyUses(of: clients)
 
         return await renderQueue.render(in: slot) {
@@ -70,7 +71,8 @@ package struct AdminController: Sendable {
         defer { extendLifetime(slot) }
 
         let state = node.registryState
-        let client = try client(context.name, in: state)
+        let scope = try context.scope()
+        let client = try client(context.name, in: state, for: scope)
         let document = document(of: client, in: state.registry, keyUses: await keyUses(of: [client]))
         return Response(entry: document)
     }
@@ -95,17 +97,20 @@ package struct AdminController: Sendable {
 
     /// `GET /admin/apps`.
     func listApps(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
+        let scope = try context.scope()
         let slot = try renderQueue.admit(context)
         return await renderQueue.render(in: slot) {
             let state = node.registryState
-            let apps = state.directory.configuration.apps.sorted { $0.id < $1.id }
+            let apps = state.directory.configuration.apps.filter { scope.includes($0.id) }.sorted { $0.id < $1.id }
             return Response(json: ["apps": apps.map { EntryDocument($0, in: state) }])
         }
     }
 
     /// `GET /admin/apps/APPID`.
     func showApp(_ request: Request, context: RouteContext) throws(APIError) -> Response {
-        try response(withApp: AppID(context.name), in: node.registryState)
+        let id = AppID(context.name)
+        guard try context.scope().includes(id) else { throw APIError(.notFound, .appNotFound) }
+        return try response(withApp: id, in: node.registryState)
     }
 
     /// `PUT /admin/apps/APPID`.
@@ -243,8 +248,12 @@ package struct AdminController: Sendable {
         return Response(entry: document)
     }
 
-    private func client(_ id: String, in state: Registrar.State) throws(APIError) -> Client {
-        guard let client = state.directory.client(id: id) else {
+    private func client(
+        _ id: String,
+        in state: Registrar.State,
+        for scope: Scope = .everything
+    ) throws(APIError) -> Client {
+        guard let client = state.directory.client(id: id).flatMap(scope.view) else {
             throw APIError(.notFound, .noSuchItem(like: .client(id)))
         }
         return client

@@ -21,14 +21,14 @@ package struct CallLogService: Service, MetricsSource {
         let observer = Route.Audience.client(.observe)
         let callFilters = ["search", "client", "appid", "errcode", "failed", "limit"]
         return [
-            Route(.get, "/calls", for: observer, parameters: callFilters, use: controller.calls),
+            Route(.get, "/calls", for: observer, parameters: callFilters, use: controller.calls).scoped(),
             Route(
                 .get,
                 "/usage",
                 for: observer,
                 parameters: ["day", "client", "appid", "limit"],
                 use: controller.usage
-            ),
+            ).scoped(),
         ]
     }
 

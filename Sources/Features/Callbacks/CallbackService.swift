@@ -36,9 +36,9 @@ package struct CallbackService: Service {
             Route(.post, "/callback/{name}", for: .anyone, use: pushes.push).madePublic().counted(as: .push),
             Route(.get, "/events", for: .client(.listen), parameters: ["appid", "wait", "push"], use: events.fetch),
             Route(.post, "/events/ack", for: .client(.listen), use: events.acknowledge),
-            Route(.get, "/inbox", for: .client(.observe), use: inbox.show),
-            Route(.post, "/operate/events/retry", for: .client(.operate), use: inbox.retry),
-            Route(.post, "/operate/events/discard", for: .client(.operate), use: inbox.discard),
+            Route(.get, "/inbox", for: .client(.observe), use: inbox.show).scoped(),
+            Route(.post, "/operate/events/retry", for: .client(.operate), use: inbox.retry).scoped(),
+            Route(.post, "/operate/events/discard", for: .client(.operate), use: inbox.discard).scoped(),
             Route(.post, "/admin/push", for: .client(.admin), use: tests.push),
         ]
     }
@@ -78,7 +78,8 @@ extension CallbackService: MetricsSource {
         metrics.add("inbox_bytes", "Disk space used by events and receipts on this node.", overview.disk.bytes)
         metrics.add("inbox_limit_bytes", "Size limit at which events are dropped.", overview.disk.maxBytes)
 
-        let queues = node.directory.value.subscribers.map { (id: $0.id, queue: overview.queue(of: $0.id)) }
+        let subscribers = node.directory.value.subscribers.filter { metrics.scope.includes($0.id.app) }
+        let queues = subscribers.map { (id: $0.id, queue: overview.queue(of: $0.id)) }
         let largest = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxSubscribers)
         func samples(of value: (InboxOverview.Queue) -> Int) -> [MetricsText.Sample] {
             largest.map { MetricsText.Sample(["app": $0.id.app.rawValue, "subscriber": $0.id.name], value($0.queue)) }

@@ -1,3 +1,4 @@
+package import Basics
 package import HTTPServer
 import HTTPTypes
 import HummingbirdCore
@@ -8,19 +9,25 @@ package import KeeperCore
 package enum ConsoleRoutes {
     /// Ends a session on every node, and returns the nodes that have not confirmed it.
     package typealias EndSession = @Sendable (ConsoleSession) async -> [NodeName]
+    /// Adds a login to the audit trail.
+    package typealias RecordLogin = @Sendable (_ client: String, IPAddress) -> Void
 
     /// The console's files and its login.
-    package static func all(resources: ServerResources, endSession: @escaping EndSession) -> [Route] {
+    package static func all(
+        resources: ServerResources,
+        recordLogin: @escaping RecordLogin,
+        endSession: @escaping EndSession
+    ) -> [Route] {
         let login = LoginController(
             sessions: resources.sessions,
             limiter: resources.limiter,
-            log: resources.log,
+            recordLogin: recordLogin,
             endSession: endSession
         )
 
         return [
             Route(.get, "/", for: .client(.observe)) { _, _ in EmbeddedFiles.consolePage() }
-                .behind(LoginPageMiddleware()),
+                .scoped().behind(LoginPageMiddleware()),
             Route(.get, "/console/{version}/{folder}/{name}", for: .anyone) { request, _ in
                 try EmbeddedFiles.module(at: request.uri.path)
             },

@@ -66,6 +66,7 @@ enum EmbeddedFiles {
         "Shell/main.js": PackageResources.main_js,
         "Views/appForms.js": PackageResources.appForms_js,
         "Views/apps.js": PackageResources.apps_js,
+        "Views/audit.js": PackageResources.audit_js,
         "Views/callbackForms.js": PackageResources.callbackForms_js,
         "Views/callbacks.js": PackageResources.callbacks_js,
         "Views/calls.js": PackageResources.calls_js,

@@ -49,13 +49,13 @@ struct Logins: Sendable {
         requester.attribution.record(requestedApp: appid)
         let secret = try parameters.require("secret", errcode: 41_004)
         let directory = requester.directory
-        let secretHolder = directory.app(id: appid).flatMap { Directory.KeyHolder(appSecret: secret, of: $0) }
-        guard let holder = requester.holder(ofKey: secret) ?? secretHolder else {
-            try directory.requireComplete()
-            throw APIError(.unauthorized, .secretUnknown, errcode: 40_125)
+        let apps = [directory.app(id: appid)].compactMap(\.self)
+        let client: Client
+        do {
+            client = try requester.authenticate(secret, orAppSecretOf: apps, unknown: .secretUnknown).client
+        } catch {
+            throw error.status == .unauthorized ? error.with(errcode: 40_125) : error
         }
-        let client = holder.client
-        try requester.accept(as: holder)
         try client.require(.login)
         try limiter.admit(client, .calls)
 

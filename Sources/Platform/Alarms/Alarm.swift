@@ -42,6 +42,9 @@ package struct Alarm: Hashable, Codable, Sendable {
     /// Whether the other nodes get the whole alarm although it is about the cluster, because they cannot see the fault.
     package var isRelayed = false
 
+    /// The app or client that the alarm is about, if `credentialID` does not say so.
+    package var owner: DirectoryItem?
+
     /// The names of the failing series that share this alarm.
     ///
     /// The subject can change as series join or leave. No all-clear is sent while any of them is in another alarm.
@@ -70,6 +73,13 @@ package struct Alarm: Hashable, Codable, Sendable {
 
     /// The token or ticket, or nil if the alarm is about something else.
     package var credentialID: CredentialID? { subject.credentialID }
+
+    /// Returns the alarm with an `owner`, so that the owner's team sees it.
+    package func owned(by owner: DirectoryItem) -> Alarm {
+        var alarm = self
+        alarm.owner = owner
+        return alarm
+    }
 
     /// Returns the alarm as a fault of one node.
     package func about(_ node: NodeName) -> Alarm {

@@ -56,7 +56,7 @@ struct ClientCommand: ParsableCommand {
 
         func run() async throws {
             var settings = try options.settings()
-            // `observe` covers all apps, so a monitor needs access to none.
+            // This makes it a monitor, which sees all apps.
             if options.role == .monitor, settings["apps"] == nil {
                 settings["apps"] = .list([])
             }
@@ -230,7 +230,7 @@ extension ClientReply {
     }
 
     fileprivate var appsText: String {
-        guard let appids = apps.items?.compactMap(\.string) else { return "all" }
+        guard let appids = apps.items?.compactMap(\.string) else { return apps.string ?? "-" }
         guard !appids.isEmpty else { return "-" }
         let listed = appids.prefix(Self.maxListed).joined(separator: ",")
         return appids.count > Self.maxListed ? "\(listed),+\(appids.count - Self.maxListed)" : listed

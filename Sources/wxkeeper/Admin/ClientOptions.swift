@@ -79,7 +79,7 @@ struct ClientOptions: ParsableArguments {
         guard role == nil || can.isEmpty else { throw CommandError(.usage, AdminPhrase.roleOrPermissions) }
 
         var settings: [String: JSONValue] = [:]
-        settings["apps"] = apps == ["all"] ? .text("all") : JSONValue(optionValues: apps)
+        settings["apps"] = apps == ["all"] || apps == ["none"] ? .text(apps[0]) : JSONValue(optionValues: apps)
         settings["can"] = JSONValue(optionValues: role?.permissions.map(\.rawValue) ?? can)
         settings["calls"] = JSONValue(optionValues: calls)
         settings["from"] = JSONValue(optionValues: from)

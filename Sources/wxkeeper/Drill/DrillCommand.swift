@@ -11,12 +11,12 @@ struct DrillCommand: AsyncParsableCommand {
             en: """
                 Reads tokens through --url, normally your load balancer, while each node leads in turn and fetches \
                 from WeChat without replacing a token. This takes about 30 seconds and is safe in production. The key \
-                needs read, observe and operate. Exits with status 1 if a node cannot fetch, a read fails, a token is \
-                replaced needlessly, or there is no leader at the end.
+                needs read, observe, operate and all apps. Exits with status 1 if a node cannot fetch, a read fails, a \
+                token is replaced needlessly, or there is no leader at the end.
                 """,
             zh: """
                 通过 --url（一般填负载均衡的地址）持续读取 token，同时让每个节点轮流担任 leader 并向微信获取一次 token\
-                （不会顶掉现有 token）。约需 30 秒，可以在生产环境执行。密钥需要 read、observe 和 operate 权限。\
+                （不会顶掉现有 token）。约需 30 秒，可以在生产环境执行。密钥需要 read、observe 和 operate 权限，且能访问全部应用。\
                 有节点无法获取、读取失败、出现多余的 token 刷新，或者结束时没有 leader，退出码为 1。
                 """
         ).translated

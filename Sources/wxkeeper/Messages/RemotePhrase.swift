@@ -137,11 +137,17 @@ package enum RemotePhrase {
 
     // MARK: history
 
+    package static let sinceRule = Localized(
+        en: "a duration such as 2h or 7d, a day such as 2027-01-31, or a time such as 2027-01-31T08:00:00+08:00",
+        zh: "时长（如 2h、7d）、日期（如 2027-01-31）或时间（如 2027-01-31T08:00:00+08:00）"
+    )
+
     package static let historyColumns = [
         Localized(en: "TIME", zh: "时间"),
         Localized(en: "NODE", zh: "节点"),
         Localized(en: "APP", zh: "应用"),
         Localized(en: "CLIENT", zh: "客户端"),
+        Localized(en: "ADDRESS", zh: "来源地址"),
         Localized(en: "EVENT", zh: "事件"),
     ]
 

@@ -19,8 +19,8 @@ struct CallsCommand: AsyncParsableCommand {
 
     @Argument(
         help: ArgumentHelp(
-            en: "Search by WeChat request ID (rid), errcode, or part of a path or name.",
-            zh: "按 rid、错误码，或路径、名称中的关键字搜索。"
+            en: "Search by WeChat request ID (rid), errcode, or part of a path, name or address.",
+            zh: "按 rid、错误码，或路径、名称、来源地址中的关键字搜索。"
         )
     )
     var search: String?
@@ -123,7 +123,8 @@ struct CallsCommand: AsyncParsableCommand {
                 "\(call.status)",
                 "\(call.errcode)",
                 "\(call.ms)",
-                call.error ?? call.rid ?? ""
+                call.error ?? call.rid ?? "-",
+                call.address ?? "-"
             )
         }
         return table.text

@@ -49,12 +49,15 @@ import Testing
         #expect(cluster.world.weChat.rotations == rotations)
     }
 
-    @Test func `a corrected secret ends the alarm at once after a change of leader`() {
-        let cluster = SimulatedCluster([.stable], schedules: Array(repeating: Schedule(watch: .seconds(300)), count: 3))
+    @Test(arguments: [10, 300], [1.0, 5, 70])
+    func `a corrected secret ends the alarm at once after a change of leader`(watch: Int, delay: Double) {
+        let schedule = Schedule(watch: .seconds(watch))
+        let cluster = SimulatedCluster([.stable], schedules: Array(repeating: schedule, count: 3))
         cluster.world.weChat.rejection = Self.wrongSecret
-        cluster.runUntil { !cluster.alarms.isEmpty }
+        cluster.runUntil { cluster.running.allSatisfy { !$0.unhealthy.isEmpty } }
         cluster.leader.deliver(.stepDown)
-        cluster.run(for: 5)
+        cluster.run(for: delay)
+        #expect(!cluster.alarms.isEmpty)
 
         cluster.world.weChat.rejection = nil
         for node in cluster.running {

@@ -2,6 +2,7 @@ import Alarms
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
+import KeeperRegistry
 import Testing
 
 @testable import KeeperNode
@@ -108,6 +109,7 @@ import Testing
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"nudge": {}}}}}"#,
         #"{"stepDown": {"client": "ops"}}"#,
         #"{"stepDown": {"client": "ops", "to": "b"}}"#,
+        #"{"stepDown": {"address": "10.0.0.1", "client": "ops"}}"#,
         #"{"testFetches": {}}"#,
         #"{"status": {}}"#,
         #"{"hasValidKey": {"client": "shop"}}"#,
@@ -175,6 +177,9 @@ import Testing
         #"{"forcedRefresh": {"client": "ops"}}"#,
         #"{"changed": {"_0": {"revokedClient": {"_0": "shop"}}, "by": "ops"}}"#,
         #"{"changed": {"_0": {"setCallbackGrace": {"grace": \#(second), "of": "wx1"}}, "by": "ops"}}"#,
+        #"{"forcedRefreshEnded": {"client": "ops", "wasReplaced": true}}"#,
+        #"{"loggedIn": {"client": "ops"}}"#,
+        #"{"secretReplaced": {}}"#,
         #"{"mayHaveChanged": {"_0": {"addedApp": {"_0": "wx1"}}, "by": "ops"}}"#,
     ])
     func `the history entry format is stable`(event: String) throws {

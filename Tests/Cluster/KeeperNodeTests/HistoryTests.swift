@@ -1,5 +1,6 @@
 import KeeperCore
 import KeeperNode
+import KeeperRegistry
 import TestSupport
 import Testing
 import WeChatSimulator
@@ -26,13 +27,15 @@ import WeChatSimulator
             node.store.update { $0.isDown = true }
             node.store.update { $0.failsNextAppend = true }
 
-            node.service.recordForcedRefresh(of: CredentialID(shop), by: "first")
-            node.service.recordForcedRefresh(of: CredentialID(shop), by: "second")
+            node.service.record(HistoryEntry(.nodeLost(NodeName("first"))))
+            node.service.record(HistoryEntry(.nodeLost(NodeName("second"))))
             try await eventually("the warning") { node.logCount("cannot write the history") > 0 }
             node.store.update { $0.isDown = false }
 
-            let history = try await node.waitForHistory { $0.rotations.map(\.client).contains("second") }
-            #expect(history.rotations.count { $0.client == "first" } == 1)
+            let history = try await node.waitForHistory {
+                $0.terms.map(\.event).contains(.nodeLost(NodeName("second")))
+            }
+            #expect(history.terms.count { $0.event == .nodeLost(NodeName("first")) } == 1)
         }
     }
 
@@ -42,7 +45,9 @@ import WeChatSimulator
             try await node.waitForHistory { $0.rotations.count == 3 }
 
             for limit in 3...200 {
-                let history = try await node.service.history(of: shop, limit: limit)
+                var query = HistoryQuery(limit: limit)
+                query.app = shop
+                let history = await node.service.history(matching: query)
                 try #require(Set(history.rotations.map(\.app)) == [shopToken, shopTicket])
             }
 
@@ -53,15 +58,16 @@ import WeChatSimulator
     @Test func `cancelling one caller does not fail a shared read for the others`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
+            try await eventually("the import of old changes") { node.store.state.historyReads == 1 }
             node.store.update { $0.holdsHistoryReads = true }
-            let cancelledRead = Task { try await node.service.history(of: nil, limit: 50) }
-            try await eventually("the read") { node.store.state.historyReads == 1 }
-            let waitingRead = Task { try await node.service.history(of: nil, limit: 50) }
+            let cancelledRead = Task { await node.service.history(matching: HistoryQuery(limit: 50)) }
+            try await eventually("the read") { node.store.state.historyReads == 2 }
+            let waitingRead = Task { await node.service.history(matching: HistoryQuery(limit: 50)) }
 
             cancelledRead.cancel()
 
             node.store.update { $0.holdsHistoryReads = false }
-            await #expect(throws: Never.self) { try await waitingRead.value }
+            #expect(await waitingRead.value.error == nil)
         }
     }
 }

@@ -1,6 +1,7 @@
 import Alarms
 import Basics
 import KeeperConfiguration
+import KeeperRegistry
 import TestSupport
 import Testing
 import WeChatSimulator
@@ -170,13 +171,15 @@ import WeChatSimulator
         try await TestCluster.run { cluster in
             let leader = try await cluster.start("a")
             try await leader.waitForCredential()
-            #expect(await leader.service.stepDown(for: "ops") == .noPeer)
+            #expect(await leader.service.stepDown(for: .init(client: "ops", address: nil)) == .noPeer)
 
             let follower = try await cluster.start("b")
             try await follower.waitForCredential()
 
-            #expect(await follower.service.stepDown(for: "ops").otherLeader == NodeName("a"))
-            #expect(await leader.service.stepDown(for: "ops").successor == NodeName("b"))
+            #expect(
+                await follower.service.stepDown(for: .init(client: "ops", address: nil)).otherLeader == NodeName("a")
+            )
+            #expect(await leader.service.stepDown(for: .init(client: "ops", address: nil)).successor == NodeName("b"))
         }
     }
 

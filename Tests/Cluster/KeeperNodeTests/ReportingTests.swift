@@ -1,5 +1,6 @@
 import KeeperCore
 import KeeperNode
+import KeeperRegistry
 import Localization
 import TestSupport
 import Testing

@@ -55,6 +55,21 @@ import Testing
         #"{"digest":"\#(digest)","createdAt":1,"createdBy":"root"}"#
     }
 
+    @Test mutating func `an audit record has its author and settings`() throws {
+        try merge(
+            #"{"audit":{"id":"aa"}}"#,
+            #"""
+            "record":{"address":"10.0.0.1","atMs":5,"client":"ops","node":"a",
+            "event":{"changed":{"_0":{"addedClient":{"_0":"shop"}},"by":"ops"}},
+            "settings":[{"name":"can","old":"read","new":"admin"},{"name":"key","secret":true}]}
+            """#
+        )
+
+        let record = try #require(node.registry.auditRecords { $0.address == "10.0.0.1" }.first)
+        #expect(record.settings?.first == SettingChange(name: "can", old: "read", new: "admin"))
+        #expect(record.settings?.last == SettingChange(name: "key", secret: true))
+    }
+
     private mutating func merge(_ name: String, _ fields: String) throws {
         let header = #"{"name":\#(name),"version":{"counter":1000,"id":7},"author":"root","changedAt":1}"#
         node.merge([try #require(RegistryEntry(json: Array(#"{"header":\#(header),\#(fields)}"#.utf8)))])

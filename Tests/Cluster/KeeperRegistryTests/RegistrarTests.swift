@@ -51,6 +51,7 @@ private struct Harness {
         }
     }
 
+    /// Each change has an audit record besides its entries.
     func waitForLog(ofLength length: Int) async throws {
         try await eventually("the log has \(length) records") { try await redis.run("LLEN", logKey) == "\(length)" }
     }
@@ -94,7 +95,7 @@ extension Registrar.State {
 
                 await harness.redis.stop()
                 try await harness.redis.start()
-                try await harness.waitForLog(ofLength: 3)
+                try await harness.waitForLog(ofLength: 5)
 
                 #expect(!registrar.state.accepts(key))
                 #expect(try await !harness.run("new").accepts(key))
@@ -168,7 +169,7 @@ extension Registrar.State {
                 _ = try await registrar.commit(.putClient("shop"))
                 try await harness.redis.run("SET", logKey, "nonsense")
 
-                try await harness.waitForLog(ofLength: 1)
+                try await harness.waitForLog(ofLength: 2)
             }
         }
     }
@@ -181,7 +182,7 @@ extension Registrar.State {
                     "for i = 1, 1200 do redis.call('RPUSH', KEYS[1], redis.call('LINDEX', KEYS[1], 0)) end"
                 try await harness.redis.run("EVAL", repeatRecord, "1", logKey)
 
-                try await harness.waitForLog(ofLength: 1)
+                try await harness.waitForLog(ofLength: 2)
                 #expect(try await harness.run("b").has(client: "shop"))
             }
         }
@@ -237,7 +238,7 @@ extension Registrar.State {
                 #expect(try await !registrar.commit(.revoke("filed")).state.accepts(fileKey))
 
                 try await harness.redis.run("CONFIG", "SET", "maxmemory", "0")
-                try await harness.waitForLog(ofLength: 1)
+                try await harness.waitForLog(ofLength: 2)
             }
         }
     }
@@ -250,7 +251,7 @@ extension Registrar.State {
                     _ = try await registrar.commit(.putClient("shop\(number)", #"{"apps":["wxnew"]}"#))
                 }
                 _ = try await registrar.commit(.removeApp("wxnew"))
-                try await harness.waitForLog(ofLength: 2 * 211)
+                try await harness.waitForLog(ofLength: 3 * 211 + 1)
             }
 
             let clients = try await harness.run("b").directory.configuration.clients
@@ -321,7 +322,7 @@ extension Registrar.State {
             }
 
             #expect(throws: RegistryFile.Unusable.self) { try contents(secondary: nil) }
-            #expect(try contents(secondary: secret).records.count == 1)
+            #expect(try contents(secondary: secret).records.count == 2)
         }
     }
 

@@ -1,3 +1,4 @@
+import KeeperRegistry
 import TestSupport
 import Testing
 
@@ -25,7 +26,7 @@ import Testing
             let ops = try await node.post("/operate/refresh", body, key: "ops-key")
             #expect(ops["refreshed"] == "true")
             #expect(ops["access_token"] == nil)
-            #expect(node.fake.with { $0.operators } == ["admin", "ops"])
+            #expect(node.fake.with { $0.recorded.map(\.client) } == ["admin", "ops"])
         }
     }
 

@@ -2,6 +2,7 @@ import Basics
 import Dispatch
 import HTTPTypes
 import HummingbirdCore
+import KeeperRegistry
 import Localization
 import TestSupport
 import Testing
@@ -158,7 +159,7 @@ import TokenAPI
         var entry = HistoryEntry(.forcedRefresh(client: "admin"))
         entry.app = CredentialID(AppID("wx1"))
         try await TestServer.with { node in
-            node.fake.with { $0.history = History(rotations: [entry]) }
+            node.fake.with { $0.history = History([entry]) }
             let reply = try await node.get("/history", key: "watcher-key", headers: ["Accept-Language: zh"])
             #expect(reply.body.contains(#""name":"商城""#))
             #expect(reply.body.contains(entry.event.message.text(in: .chinese)))

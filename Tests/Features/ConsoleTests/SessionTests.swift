@@ -1,5 +1,6 @@
 import Basics
 import KeeperConfiguration
+import KeeperRegistry
 import NIOHTTP1
 import Storage
 import TestSupport
@@ -43,14 +44,14 @@ import Testing
         }
     }
 
-    @Test func `every login is logged, and failed logins are throttled`() async throws {
+    @Test func `every login is recorded, and failed logins are throttled`() async throws {
         try await TestServer.with(configuration) { node in
             for _ in 1...3 {
                 _ = try await logIn(as: "root", at: node)
                 _ = try await node.post("/login", #"{"key":"no-such-key"}"#, headers: [json])
             }
 
-            #expect(node.logLineCount(containing: "address=127.0.0.1 audit=true client=root code=console-login") == 3)
+            #expect(node.fake.with { $0.recorded.count { $0.client == "root" && $0.address == "127.0.0.1" } } == 3)
             #expect(node.logLineCount(containing: "code=login-key-unknown") == 1)
         }
     }

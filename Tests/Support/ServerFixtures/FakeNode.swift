@@ -32,8 +32,7 @@ final class FakeNode: NodeAPI {
         /// The leader's response to a forwarded step-down, or nil to simulate a timeout.
         var forwardedOutcome: StepDownOutcome?
         var history = History()
-        /// The clients that have forced a refresh.
-        var operators: [String] = []
+        var recorded: [HistoryEntry] = []
         var addressRejections: [AppID: FetchFailure] = [:]
         /// The event loop that last read `state`, or nil if it was read from another thread.
         var lastReadEventLoop: (any EventLoop)?
@@ -197,7 +196,7 @@ final class FakeNode: NodeAPI {
         with { $0.nudgeCount += 1 }
     }
 
-    func stepDown(to successor: NodeName?, for client: String) async -> StepDownOutcome {
+    func stepDown(to successor: NodeName?, for author: HistoryEntry.Author) async -> StepDownOutcome {
         with { $0.stepDownOutcome }
     }
 
@@ -207,7 +206,7 @@ final class FakeNode: NodeAPI {
     func askToStepDown(
         _ leader: Member,
         to successor: NodeName?,
-        for client: String
+        for author: HistoryEntry.Author
     ) async throws(Message) -> StepDownOutcome {
         guard let outcome = with({ $0.forwardedOutcome }) else {
             throw .forwardFailed(to: leader, because: PeerFailure("timed out"))
@@ -235,12 +234,12 @@ final class FakeNode: NodeAPI {
 
     func sendTestAlarm() async -> Webhook.Delivery? { nil }
 
-    func history(of app: AppID?, limit: Int) async -> History {
+    func history(matching query: HistoryQuery) async -> History {
         with { $0.history }
     }
 
-    func recordForcedRefresh(of id: CredentialID, by client: String) {
-        with { $0.operators.append(client) }
+    func record(_ entry: HistoryEntry) {
+        with { $0.recorded.append(entry) }
     }
 
     func recordAddressRejection(_ failure: FetchFailure?, app: AppID) {

@@ -29,4 +29,13 @@ package enum DirectoryChange: Hashable, Codable, Sendable {
         case .addedSubscriber(_, let id, _), .redirectedSubscriber(_, let id, _), .removedSubscriber(_, let id): id
         }
     }
+
+    /// The id of the client that was changed, or nil if the change is about an app.
+    package var client: String? {
+        switch self {
+        case .addedClient(let id), .editedClient(let id, _), .rotatedKey(let id, _), .revokedClient(let id): id
+        case .addedApp, .editedApp, .removedApp, .setCallbackGrace: nil
+        case .addedSubscriber, .redirectedSubscriber, .removedSubscriber: nil
+        }
+    }
 }

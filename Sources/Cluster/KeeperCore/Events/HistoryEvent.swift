@@ -21,8 +21,13 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
     /// The store rejected a token because its call was no longer open.
     case storedLate
 
+    /// Stored by format 1, which did not record the outcome.
     case forcedRefresh(client: String)
+    case forcedRefreshEnded(client: String, wasReplaced: Bool)
     case requestedStepDown(client: String)
+    case loggedIn(client: String)
+    /// A node has begun to write with another secret.
+    case secretReplaced
     case changed(DirectoryChange, by: String)
     /// The store or the disk failed while the change was being written, so it may or may not have taken effect.
     case mayHaveChanged(DirectoryChange, by: String)

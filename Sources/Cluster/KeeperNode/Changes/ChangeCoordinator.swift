@@ -32,9 +32,12 @@ struct ChangeCoordinator: Sendable {
     let puller: PeerPuller
     let table: ReadTable
     let inbox: LoopInbox
+    let reporter: Reporter
+    let members: MemberMonitor
     let clock: NodeClock
 
     func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
+        var request = request
         if registrar.state.storeError != nil {
             await puller.pullFromPeers()
         }
@@ -42,15 +45,17 @@ struct ChangeCoordinator: Sendable {
             try await verifySecret(for: request, isSupplied: patch.members["secret"] != nil)
         }
 
+        request.node = table.node.me.name.rawValue
+        request.atMs = members.storeTime.sinceOrigin.milliseconds
         do {
             let commit = try await registrar.commit(request)
-            for change in [commit.change.summary] + commit.change.details {
-                record(change, by: request.author, isConfirmed: true)
+            for record in commit.change.records {
+                reporter.audit(record)
             }
             return await awaitConfirmations(of: commit)
         } catch {
             if case .unconfirmed(let summary) = error {
-                record(summary, by: request.author, isConfirmed: false)
+                reporter.audit(request.record(of: summary, isConfirmed: false))
             }
             throw error
         }
@@ -60,11 +65,6 @@ struct ChangeCoordinator: Sendable {
     func end(_ session: ConsoleSession) async -> [NodeName] {
         guard let header = await registrar.end(session) else { return table.node.view.members.map(\.name) }
         return await confirmations(of: header, revoking: nil).members(that: .pending)
-    }
-
-    private func record(_ change: DirectoryChange, by author: String, isConfirmed: Bool) {
-        let event: HistoryEvent = isConfirmed ? .changed(change, by: author) : .mayHaveChanged(change, by: author)
-        inbox.post(.operatorRequest(HistoryEntry(event, client: author, app: change.app.map { CredentialID($0) })))
     }
 
     /// Tests the app's secret against WeChat if the request supplies one, changes the corpid, or enables tokens.

@@ -1,51 +1,59 @@
 import Basics
 import KeeperCore
+import KeeperRegistry
 import KeeperStore
 import Threads
 
-/// Reads the history of all nodes from the store.
+/// Reads the history of all nodes from the store's lists and the audit trail.
 ///
 /// However many callers there are, the store is read at most twice a second: once for the newest entries, and once for
 /// all entries.
 struct HistoryReader: Sendable {
-    private typealias Outcome = Result<History, StoreError>
+    private typealias Outcome = Result<[HistoryEntry], StoreError>
 
     private static let timeout = Duration.seconds(2)
+    private static let importRetryPause = Duration.seconds(5)
     private static let shortLength = HistoryList.terms.capacity
     private static let fullLength = HistoryList.rotations.capacity
 
     private let store: any Store
+    private let registrar: Registrar
     /// Keyed by the number of entries per list.
     private let reads = SharedReads<Int, Outcome>(lifetime: .seconds(1))
 
-    init(store: any Store) {
+    init(store: any Store, registrar: Registrar) {
         self.store = store
+        self.registrar = registrar
     }
 
-    /// See `NodeAPI.history(of:limit:)`.
-    func read(of app: AppID?, limit: Int) async throws(StoreError) -> History {
-        // An app's entries may be anywhere in the list.
-        let needsAllEntries = app != nil || limit > Self.shortLength
+    /// See `NodeAPI.history(matching:)`.
+    func read(_ query: HistoryQuery) async -> History {
+        let needsAllEntries = query.isSelective || query.limit > Self.shortLength
         let length = needsAllEntries ? Self.fullLength : Self.shortLength
-        var history = try await reads.value(for: length) { await load(length: length) }.get()
+        let stored = await reads.value(for: length) { await load(length: length) }
 
-        if let app {
-            history.rotations.removeAll { $0.app?.app != app }
-            history.changes.removeAll { $0.app?.app != app }
+        var entries = registrar.state.registry.auditRecords(where: query.matches)
+        entries += ((try? stored.get()) ?? []).filter(query.matches)
+        var history = History(entries.map(query.narrowed), limit: query.limit)
+        if case .failure(let error) = stored {
+            history.error = error
         }
-        return History(
-            terms: Array(history.terms.prefix(limit)),
-            rotations: Array(history.rotations.prefix(limit)),
-            changes: Array(history.changes.prefix(limit))
-        )
+        return history
+    }
+
+    /// Copies the changes that format 1 kept in the store to the audit trail, as soon as the store responds.
+    func importChanges() async {
+        repeat {
+            if let changes = try? await load(.changes, length: .max) {
+                return await registrar.importRecords(changes)
+            }
+        } while await Task.pause(for: Self.importRetryPause)
     }
 
     private func load(length: Int) async -> Outcome {
         do {
             let terms = try await load(.terms, length: length)
-            let rotations = try await load(.rotations, length: length)
-            let changes = try await load(.changes, length: length)
-            return .success(History(terms: terms, rotations: rotations, changes: changes))
+            return .success(terms + (try await load(.rotations, length: length)))
         } catch {
             return .failure(error)
         }
@@ -55,7 +63,6 @@ struct HistoryReader: Sendable {
         let stored = try await store.history(list, limit: min(length, list.capacity), before: .now + Self.timeout)
 
         // A write that timed out and was retried may have been stored twice.
-        let entries = stored.withoutDuplicates.compactMap { try? JSON.decode(HistoryEntry.self, from: $0) }
-        return entries.sorted { $0.atMs > $1.atMs }
+        return stored.withoutDuplicates.compactMap { try? JSON.decode(HistoryEntry.self, from: $0) }
     }
 }

@@ -1,4 +1,5 @@
 import Basics
+import KeeperRegistry
 import KeeperStore
 import Localization
 import Logging
@@ -13,22 +14,23 @@ struct HistoryWriter: Sendable {
     private static let retryPause = Duration.seconds(1)
 
     private let store: any Store
+    private let registrar: Registrar
     private let logger: Logger
     private let terms = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(200))
     private let rotations = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(1000))
-    private let changes = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(1000))
     /// Ends when `run` returns.
     private let completion = AsyncStream<Void>.makeStream()
 
-    init(store: any Store, logger: Logger) {
+    init(store: any Store, registrar: Registrar, logger: Logger) {
         self.store = store
+        self.registrar = registrar
         self.logger = logger
     }
 
     /// Queues an entry and returns immediately.
     func append(_ entry: HistoryEntry) {
-        if entry.kind == .change {
-            changes.continuation.yield(entry)
+        if entry.isAudited {
+            registrar.audit(entry)
         } else if entry.app == nil {
             terms.continuation.yield(entry)
         } else {
@@ -41,7 +43,6 @@ struct HistoryWriter: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask { await drain(terms.stream, into: .terms) }
             group.addTask { await drain(rotations.stream, into: .rotations) }
-            group.addTask { await drain(changes.stream, into: .changes) }
         }
         completion.continuation.finish()
     }
@@ -50,7 +51,7 @@ struct HistoryWriter: Sendable {
     func flush() async {
         terms.continuation.finish()
         rotations.continuation.finish()
-        changes.continuation.finish()
+        await registrar.saveRecords()
         for await _ in completion.stream {}
     }
 

@@ -1,5 +1,6 @@
 import KeeperConfiguration
 import KeeperCore
+import KeeperRegistry
 import Threads
 
 /// The `NodeLoop`'s input queue.

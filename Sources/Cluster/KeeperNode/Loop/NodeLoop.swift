@@ -1,6 +1,8 @@
 import Basics
+import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
+import KeeperRegistry
 import NIOCore
 import Synchronization
 
@@ -105,7 +107,8 @@ struct NodeLoop: Sendable {
             handle(.refreshRequested(lastWaiterID, request, isForwarded: isForwarded), in: &group)
         case .operatorRequest(let entry):
             // Backdate the entry by a millisecond, so that it sorts before its effect.
-            reporter.auditAndRecord(entry, at: node.storeTime(at: clock.now - .milliseconds(1)))
+            let storeTime = node.storeTime(at: clock.now - .milliseconds(1))
+            reporter.auditAndRecord(entry, at: storeTime ?? .origin + .milliseconds(Date.now.unixMilliseconds))
         }
     }
 

@@ -1,6 +1,7 @@
 import Alarms
 import Basics
 package import KeeperCore
+import KeeperRegistry
 import KeeperStore
 import Synchronization
 import Threads

@@ -1,4 +1,5 @@
 package import KeeperCore
+package import KeeperRegistry
 package import Localization
 import WeChatAPI
 
@@ -86,6 +87,26 @@ extension HistoryEvent {
                 severity: .info,
                 summary: Localized(en: "\(client) requested a forced refresh", zh: "\(client) 发起了手动刷新")
             )
+        case .forcedRefreshEnded(let client, let wasReplaced):
+            Message(
+                code: "refresh-forced",
+                severity: .info,
+                summary: wasReplaced
+                    ? Localized(en: "\(client) forced a refresh", zh: "\(client) 执行了手动刷新")
+                    : Localized(en: "\(client) forced a refresh, which changed nothing", zh: "\(client) 执行了手动刷新，但没有换新")
+            )
+        case .loggedIn(let client):
+            Message(
+                code: "console-login",
+                severity: .info,
+                summary: Localized(en: "\(client) logged in to the console", zh: "\(client) 登录了控制台")
+            )
+        case .secretReplaced:
+            Message(
+                code: "secret-replaced",
+                severity: .info,
+                summary: Localized(en: "the node began to use a new secret", zh: "节点已改用新的密钥")
+            )
         case .changed(let change, let author):
             Message(code: "changed", severity: .info, summary: change.summary(by: author))
         case .mayHaveChanged(let change, let author):
@@ -107,7 +128,7 @@ extension HistoryEvent {
     }
 
     /// The cause of the event, or nil if it is unknown or obvious.
-    package var reason: Localized? {
+    fileprivate var reason: Localized? {
         switch self {
         case .tookLease(let previous, .expired):
             Localized(
@@ -134,9 +155,28 @@ extension HistoryEvent {
             cause.reason
         case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate, .nodeRemoved:
             nil
-        case .forcedRefresh, .requestedStepDown, .changed, .mayHaveChanged:
+        case .forcedRefresh, .forcedRefreshEnded, .requestedStepDown, .loggedIn, .secretReplaced:
+            nil
+        case .changed, .mayHaveChanged:
             nil
         }
+    }
+}
+
+extension HistoryEntry {
+    /// Why the event happened, or why a client's request failed.
+    package var reason: Localized? { failure ?? event.reason }
+}
+
+extension [SettingChange] {
+    /// The changes in one line, such as `can: read → admin; key: changed`.
+    package func text(in language: Language) -> String {
+        let changed = Localized(en: "changed", zh: "已更改").text(in: language)
+        let lines = map { change in
+            let values = change.secret == true ? changed : "\(change.old ?? "-") → \(change.new ?? "-")"
+            return "\(change.name): \(values)"
+        }
+        return lines.joined(separator: "; ")
     }
 }
 

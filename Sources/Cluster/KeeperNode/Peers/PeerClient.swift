@@ -56,10 +56,11 @@ struct PeerClient: Sendable {
     func askToStepDown(
         _ leader: Member,
         to successor: NodeName?,
-        for client: String
+        for author: HistoryEntry.Author
     ) async throws(Message) -> StepDownOutcome {
         let timeout = NodeService.stepDownTimeout + Schedule.responseWait
-        let reply = try await ask(.stepDown(client: client, to: successor), of: leader, timeout: timeout)
+        let operation = PeerRequest.Operation.stepDown(client: author.client, to: successor, address: author.address)
+        let reply = try await ask(operation, of: leader, timeout: timeout)
         guard case .stepDown(let outcome) = reply else {
             throw .forwardFailed(to: leader, because: PeerFailure("unexpected response"))
         }

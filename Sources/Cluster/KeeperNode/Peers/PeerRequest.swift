@@ -18,7 +18,7 @@ struct PeerRequest: Codable {
         /// An operator has asked the leader to step down.
         ///
         /// The recipient never forwards this request, so it cannot loop.
-        case stepDown(client: String, to: NodeName? = nil)
+        case stepDown(client: String, to: NodeName? = nil, address: String? = nil)
         case testFetches
         /// The sender has committed this entry, and is waiting for the recipient to apply it.
         ///

@@ -73,8 +73,9 @@ package final class PeerResponder: Sendable {
             return .caughtUp(await node.catchUp(with: header, from: sender))
         case .entries(let digest):
             return .entries(node.registryState.registry.records(missingFrom: digest).map { Data($0) })
-        case .stepDown(let client, let successor):
-            return .stepDown(await node.stepDown(to: successor, for: client))
+        case .stepDown(let client, let successor, let address):
+            let author = HistoryEntry.Author(client: client, address: address)
+            return .stepDown(await node.stepDown(to: successor, for: author))
         case .testFetches:
             return .fetchTest(await node.testFetches())
         }

@@ -1,6 +1,7 @@
 import Basics
 import KeeperConfiguration
 import KeeperCore
+import KeeperRegistry
 import Localization
 import Logging
 import Synchronization
@@ -107,12 +108,15 @@ final class Reporter: Sendable {
         record(entry, at: storeTime)
     }
 
-    private func audit(_ entry: HistoryEntry) {
+    /// Writes only the audit line.
+    func audit(_ entry: HistoryEntry) {
         var metadata = directory.logMetadata(for: entry.app)
         metadata["audit"] = .stringConvertible(true)
         metadata["type"] = "\(entry.kind.rawValue)"
         metadata["client"] = entry.client.map { "\($0)" }
-        metadata["reason"] = entry.event.reason.map { "\($0.text(in: .english))" }
+        metadata["address"] = entry.address.map { "\($0)" }
+        metadata["settings"] = entry.settings.map { "\($0.text(in: .english))" }
+        metadata["reason"] = entry.reason.map { "\($0.text(in: .english))" }
         metadata["lease.epoch"] = entry.epoch.map { "\($0)" }
         metadata["wechat.errcode"] = entry.errcode.map { "\($0)" }
         metadata["token.fingerprint"] = entry.fingerprint.map { "\($0)" }

@@ -3,6 +3,7 @@ import Basics
 import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
+import KeeperRegistry
 import Localization
 package import Logging
 package import Storage
@@ -72,7 +73,11 @@ package actor SecretRotator {
 
         let secrets = SecretUse(cluster)
         let passExpiry = Date.now.unixSeconds + passLifetimeSeconds
-        ledger = SecretLedger(secrets, after: SecretLedger.read(in: folder), passExpiry: passExpiry)
+        let last = SecretLedger.read(in: folder)
+        if let last, last.use.primary != secrets.primary {
+            node.record(HistoryEntry(.secretReplaced))
+        }
+        ledger = SecretLedger(secrets, after: last, passExpiry: passExpiry)
         do {
             try ledger.write(in: folder)
         } catch {

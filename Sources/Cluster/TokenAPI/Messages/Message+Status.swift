@@ -12,7 +12,10 @@ extension Message {
         Message(
             code: "history-unreadable",
             severity: .info,
-            summary: Localized(en: "cannot read the history: \(cause)", zh: "无法读取历史记录：\(cause)"),
+            summary: Localized(
+                en: "leader changes and token events are missing: \(cause)",
+                zh: "暂时读不到 leader 切换和 token 记录：\(cause)"
+            ),
             advice: Localized(en: "check the console", zh: "请查看控制台"),
             cause: cause
         )

@@ -10,7 +10,7 @@ package import KeeperNode
 /// Serves metrics to Prometheus.
 package struct MetricsController: Sendable {
     /// The `apps` parameter, which selects the credentials that get their own series.
-    private enum Scope: String, CaseIterable {
+    private enum Detail: String, CaseIterable {
         /// The unhealthy credentials that expire first. Listing everything would create 30,000 series for 10,000 apps.
         case unhealthy
         case all
@@ -33,31 +33,33 @@ package struct MetricsController: Sendable {
     }
 
     package var route: Route {
-        Route(.get, Self.path, for: .client(.observe), parameters: ["apps"], use: metrics).counted(as: .scrape)
+        Route(.get, Self.path, for: .client(.observe), parameters: ["apps"], use: metrics).scoped().counted(as: .scrape)
     }
 
     /// `GET /metrics`.
     func metrics(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let scope = try context.query.choice("apps", of: Scope.self) ?? .unhealthy
+        let detail = try context.query.choice("apps", of: Detail.self) ?? .unhealthy
+        let scope = try context.scope()
         let slot = try renderQueue.admit(context)
         let directory = context.requester.directory
 
         return await renderQueue.render(in: slot) {
-            Response(Array(text(scope: scope, directory: directory).utf8), type: Self.contentType)
+            Response(Array(text(in: detail, scope: scope, directory: directory).utf8), type: Self.contentType)
         }
     }
 
-    private func text(scope: Scope, directory: Directory) -> String {
+    private func text(in detail: Detail, scope: Scope, directory: Directory) -> String {
         let snapshot = node.snapshot
         let status = snapshot.status(at: node.now)
         let measurements = node.measurements
-        let detailed = scope == .all ? status.credentials : unhealthy(among: status.credentials)
+        let credentials = status.credentials.filter { scope.includes($0.id.app) }
+        let detailed = detail == .all ? credentials : unhealthy(among: credentials)
 
-        var metrics = MetricsText()
+        var metrics = MetricsText(scope: scope)
         metrics.addState(of: status)
         metrics.addMembers(node.view.members)
         metrics.add(node.alarms(in: snapshot), on: status.health)
-        metrics.addSummary(of: status.credentials)
+        metrics.addSummary(of: credentials)
         metrics.addDetails(of: detailed, appName: directory.appName)
         metrics.addCounters(of: measurements)
         metrics.addDurations(of: measurements)

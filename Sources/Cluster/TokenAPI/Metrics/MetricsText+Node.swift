@@ -30,7 +30,7 @@ extension MetricsText {
     mutating func add(_ alarms: AlarmList, on node: NodeHealth) {
         var counts = LabeledCounter<ClusterAlarm.Kind>().counts
         let leader = node.role == .follower ? node.leader : nil
-        for alarm in alarms.local where !alarm.isConsoleOnly {
+        for alarm in alarms.local.limited(to: scope) where !alarm.isConsoleOnly {
             // Prometheus adds up the nodes, and they all know of an alarm about an app or a subscriber.
             let isAboutOneItem = alarm.credentialID != nil || alarm.subject.name != nil
             let isCountedByLeader = leader.map(alarms.witnesses(of: alarm.subject).contains) == true

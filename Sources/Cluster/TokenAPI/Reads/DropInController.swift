@@ -121,26 +121,16 @@ struct DropInController: Sendable {
         wrongSecretErrcode errcode: Int,
         from requester: Requester
     ) throws(APIError) -> Login {
-        guard let keyHolder = requester.holder(ofKey: secret) else {
-            for app in apps {
-                guard let holder = Directory.KeyHolder(appSecret: secret, of: app) else { continue }
-                try requester.accept(as: holder)
-                requester.attribution.record(app: app)
-                return Login(app: app, keyHolder: holder)
-            }
-            try requester.directory.requireComplete()
-            throw APIError(.unauthorized, .secretUnknown, errcode: errcode)
-        }
-
-        let client = keyHolder.client
+        let keyHolder: Directory.KeyHolder
         do {
-            try requester.accept(as: keyHolder)
-            if !client.can(.call) {
-                try client.require(.read)
+            keyHolder = try requester.authenticate(secret, orAppSecretOf: apps, unknown: .secretUnknown)
+            if !keyHolder.client.can(.call) {
+                try keyHolder.client.require(.read)
             }
         } catch {
-            throw client.rejection(error.message, errcode: errcode)
+            throw error.status == .serviceUnavailable ? error : error.with(errcode: errcode)
         }
+        let client = keyHolder.client
         try limiter.admit(client, .reads)
 
         do {

@@ -1,12 +1,18 @@
 import KeeperCore
-package import KeeperNode
+import KeeperNode
+package import KeeperRegistry
 import Localization
+import Storage
 
 /// The body of `GET /history`: leadership changes, token events and who changed what, newest first.
 package struct HistoryDocument: Codable, Sendable {
     package var terms: [Entry]
     package var rotations: [Entry]
     package var changes: [Entry]
+    /// Nil in older versions.
+    package var logins: [Entry]?
+    /// Why the lists have only what clients have done.
+    package var error: String?
 
     /// A `HistoryEntry` in the reader's language, with the name of its app.
     package struct Entry: Codable, Sendable {
@@ -17,6 +23,8 @@ package struct HistoryDocument: Codable, Sendable {
         package var summary: String
         package var reason: String?
         package var client: String?
+        package var address: String?
+        package var settings: [SettingChange]?
         package var appid: String?
         package var name: String?
         package var fingerprint: String?
@@ -30,8 +38,10 @@ package struct HistoryDocument: Codable, Sendable {
             type = entry.kind
             outcome = entry.outcome
             summary = entry.event.message.text(in: language)
-            reason = entry.event.reason?.text(in: language)
+            reason = entry.reason?.text(in: language)
             client = entry.client
+            address = entry.address
+            settings = entry.settings
             appid = entry.app?.description
             name = entry.app.flatMap(appName)
             fingerprint = entry.fingerprint?.rawValue
@@ -48,5 +58,7 @@ package struct HistoryDocument: Codable, Sendable {
         terms = history.terms.map(describe)
         rotations = history.rotations.map(describe)
         changes = history.changes.map(describe)
+        logins = history.logins.map(describe)
+        error = history.error.map { Message.historyUnreadable(cause: $0.message).sentence(in: language) }
     }
 }

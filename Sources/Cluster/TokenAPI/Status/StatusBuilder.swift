@@ -22,23 +22,25 @@ struct StatusBuilder {
     private static let maxProblems = 20
     private static let maxAppsPerProblem = 5
 
-    private let alarms: AlarmList
+    private let alarms: [Alarm]
     private let snapshot: Snapshot
     private let me: Member
     private let members: [MemberStatus]
     private let status: NodeStatus
     private let language: Language
+    private let isConfined: Bool
     private let registryState: Registrar.State
     private let directory: Directory
     private let keyring: Keyring
     private let rotation: SecondarySecretStatus?
-    /// Every token and ticket, and a placeholder for each app that has none, sorted by id.
+    /// Every token and ticket in scope, and a placeholder for each app that has none, sorted by id.
     private let rows: [CredentialStatus]
 
-    init(node: any NodeAPI, language: Language) {
+    init(node: any NodeAPI, scope: Scope, language: Language) {
         self.language = language
+        isConfined = !scope.isEverything
         snapshot = node.snapshot
-        alarms = node.alarms(in: snapshot)
+        alarms = node.alarms(in: snapshot).visible.limited(to: scope)
         me = node.me
         members = snapshot.node.view.members
         registryState = node.registryState
@@ -49,7 +51,7 @@ struct StatusBuilder {
 
         let appsWithoutToken = directory.configuration.apps.filter { !$0.hasToken }
         let placeholders = appsWithoutToken.map { CredentialStatus(placeholderFor: $0.id) }
-        rows = (status.credentials + placeholders).sorted { $0.id < $1.id }
+        rows = (status.credentials + placeholders).filter { scope.includes($0.id.app) }.sorted { $0.id < $1.id }
     }
 
     func document(
@@ -59,9 +61,9 @@ struct StatusBuilder {
         for client: Client
     ) -> StatusDocument {
         let health = status.health
-        let findings = alarms.visible.grouped { Finding(message: $0.message, subject: $0.subject.name) }
+        let findings = alarms.grouped { Finding(message: $0.message, subject: $0.subject.name) }
         let problems = findings.prefix(Self.maxProblems).map(problem)
-        let alarmed = Set(alarms.visible.compactMap(\.credentialID))
+        let alarmed = Set(alarms.compactMap(\.credentialID))
         let page = selection.page(of: rows, alarmed: alarmed, appName: directory.appName)
 
         return StatusDocument(
@@ -87,6 +89,7 @@ struct StatusBuilder {
             hasWebhook: directory.configuration.alarms != nil,
             client: client.id,
             clientApps: client.apps?.map(\.rawValue).sorted(),
+            isConfined: isConfined,
             canOperate: client.can(.operate),
             canAdmin: client.can(.admin),
             acceptsChanges: registryState.acceptsChanges,
@@ -104,7 +107,7 @@ struct StatusBuilder {
         }
         // An older version does not say when it has fetched.
         let unproven = running.filter { $0.fetchedAt == nil && $0.accountsDigest != nil }.map(\.name)
-        if running.count > 1, !unproven.isEmpty, !status.credentials.isEmpty {
+        if !isConfined, running.count > 1, !unproven.isEmpty, !status.credentials.isEmpty {
             notes.append(.neverFetched(nodes: unproven))
         }
         if let interval = snapshot.node.stretchedWatch {
@@ -169,11 +172,12 @@ struct StatusBuilder {
     }
 
     private func counters(readCount: Int, measurements: NodeMetrics) -> StatusDocument.Counters {
-        let tokens = status.credentials.lazy.filter { !$0.tokenType.isTicket }
+        let tokens = rows.filter { !$0.tokenType.isTicket }
+        let fetched = tokens.filter { directory.app(id: $0.id.app.rawValue)?.hasToken != false }
         return StatusDocument.Counters(
-            apps: rows.count { !$0.tokenType.isTicket },
-            unhealthyApps: status.health.unhealthyAppCount,
-            secondsLeft: tokens.map(\.secondsLeft).min(),
+            apps: tokens.count,
+            unhealthyApps: Set(rows.filter { !$0.isHealthy }.map(\.id.app)).count,
+            secondsLeft: fetched.map(\.secondsLeft).min(),
             reads: readCount,
             fetchesSucceeded: measurements.fetches.total,
             fetchesFailed: measurements.failedFetches

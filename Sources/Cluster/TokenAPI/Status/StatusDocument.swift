@@ -42,6 +42,8 @@ package struct StatusDocument: Codable, Sendable {
     package var client: String
     /// The apps that the client may use, or nil for all.
     package var clientApps: [String]?
+    /// Whether it sees only those apps, and nil in older versions.
+    package var isConfined: Bool?
     /// Whether that client may use `/operate`.
     package var canOperate: Bool
     /// Whether that client may change apps and clients.

@@ -1,4 +1,5 @@
 import Basics
+package import KeeperConfiguration
 
 /// A filter for the call log.
 ///
@@ -10,13 +11,14 @@ package struct CallFilter: Sendable {
     package var app: String?
     package var errcode: Int?
     package var onlyFailed = false
+    package var scope = Scope.everything
     /// The search text in lowercase.
     private let search: [UInt8]
     private let searchedErrcode: Int?
 
     /// Creates a filter that searches for `text`, ignoring case.
-    /// - Parameter text: A complete errcode, or part of a rid, path, client, app, node or error. It may also be a
-    ///   complete `errmsg` from WeChat, in which case only its rid is used.
+    /// - Parameter text: A complete errcode, or part of a rid, path, client, address, app, node or error. It may also
+    ///   be a complete `errmsg` from WeChat, in which case only its rid is used.
     package init(search text: String = "") {
         // Many HTTP clients encode a space as a plus sign, and nothing in the log contains a real one.
         let spaced = String(utf8: text.utf8.map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 })
@@ -26,11 +28,13 @@ package struct CallFilter: Sendable {
     }
 
     func matches(_ call: CallRecord) -> Bool {
+        guard scope.includes(requestBy: call.client, for: call.app) else { return false }
         if let client, !client.hasSameBytes(as: call.client) { return false }
         if let app, !app.hasSameBytes(as: call.app) { return false }
         if let errcode, errcode != call.errcode { return false }
         if search.isEmpty || searchedErrcode == call.errcode { return true }
-        return [call.rid ?? "", call.path, call.client, call.app, call.node, call.error ?? ""].contains(where: isFound)
+        let fields = [call.rid ?? "", call.path, call.client, call.address, call.app, call.node, call.error ?? ""]
+        return fields.contains(where: isFound)
     }
 
     private func isFound(in field: String) -> Bool {

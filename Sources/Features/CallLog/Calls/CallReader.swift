@@ -69,6 +69,7 @@ actor CallReader {
         for var call in newCalls {
             call.node = intern(call.node)
             call.client = intern(call.client)
+            call.address = intern(call.address)
             call.app = intern(call.app)
             call.path = intern(call.path)
             // Each node writes its own batches, so a call may belong slightly before the end.

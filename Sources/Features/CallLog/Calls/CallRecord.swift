@@ -11,6 +11,8 @@ package struct CallRecord: Hashable, Sendable {
     package var node = ""
     /// The client ID, or empty for a keyless call.
     package var client: String
+    /// The caller's address, or empty in a record from format 1.
+    package var address = ""
     /// The app ID, or empty if the call has no app or was rejected before its app was known.
     package var app: String
     /// The path, with any segments that might be secret masked.
@@ -52,6 +54,7 @@ extension CallRecord {
     package init?(_ request: RequestRecord) {
         guard let call = request.call, let client = request.client else { return nil }
         self.init(at: call.respondedAt, client: client, app: request.app?.rawValue ?? "", path: request.path)
+        address = request.address.description
         status = call.status
         errcode = call.errcode
         rid = call.rid

@@ -10,6 +10,7 @@ enum CallTable {
     private static let maxMessages = 16
     /// A later version may add fields, but a message row will always have fewer than a call row.
     private static let fieldsPerMessage = 2..<fieldsPerCall
+    /// The fields of format 1. The address follows them.
     private static let fieldsPerCall = 11
 
     static func rows(for calls: [CallRecord]) -> [[String]] {
@@ -37,7 +38,7 @@ enum CallTable {
         return [
             String(call.at.unixMilliseconds), call.node, call.client, call.app, call.path, String(call.status),
             String(call.errcode), call.rid ?? "", String(call.milliseconds), call.error ?? "",
-            messageIndex?.description ?? "",
+            messageIndex?.description ?? "", call.address,
         ]
     }
 
@@ -56,6 +57,7 @@ enum CallTable {
         if let index = Int(row[10]), messages.indices.contains(index) {
             call.errorMessage = messages[index]
         }
+        call.address = row.dropFirst(fieldsPerCall).first ?? ""
         return call
     }
 }

@@ -122,15 +122,6 @@ extension Message {
     }
 
     /// `example` is a valid value.
-    package static func badValue(name: String, example: String) -> Message {
-        Message(
-            code: "bad-value",
-            severity: .info,
-            summary: Localized(en: "the parameter \(name) is malformed", zh: "参数 \(name) 的格式不对"),
-            advice: Localized(en: "use the format \(name)=\(example)", zh: "请按 \(name)=\(example) 的格式填写")
-        )
-    }
-
     private static let feature = Localized(en: "the call log", zh: "调用记录")
 }
 

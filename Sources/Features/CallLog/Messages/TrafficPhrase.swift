@@ -12,6 +12,7 @@ package enum TrafficPhrase {
         Localized(en: "ERRCODE", zh: "错误码"),
         Localized(en: "MS", zh: "毫秒"),
         Localized(en: "RID OR ERROR", zh: "rid 或原因"),
+        Localized(en: "ADDRESS", zh: "来源地址"),
     ]
     package static let noCalls = Localized(en: "No calls found.", zh: "没有找到调用记录。")
     package static let callsSkipped = Localized(

@@ -141,7 +141,7 @@ extension CallRecord {
     fileprivate var metadata: Logger.Metadata {
         let fields: [String: String?] = [
             "code": "call", "client": client, "app.id": app, "path": path, "status": String(status),
-            "errcode": String(errcode), "rid": rid, "ms": String(milliseconds), "error": error,
+            "errcode": String(errcode), "rid": rid, "ms": String(milliseconds), "error": error, "address": address,
         ]
         return fields.compactMapValues { $0.map(Logger.MetadataValue.string) }
     }

@@ -17,6 +17,7 @@ package struct CallsDocument: Codable, Sendable {
         package var at: String
         package var node: String
         package var client: String
+        package var address: String?
         package var appid: String
         package var path: String
         package var status: Int
@@ -43,6 +44,7 @@ extension CallsDocument.Call {
         at = record.at.rfc3339()
         node = record.node
         client = record.client
+        address = record.address.isEmpty ? nil : record.address
         appid = record.app
         path = record.path
         status = record.status

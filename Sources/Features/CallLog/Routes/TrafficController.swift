@@ -3,6 +3,7 @@ import FoundationEssentials
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore
+import KeeperConfiguration
 import KeeperCore
 
 /// Serves the cluster's call log and usage statistics.
@@ -15,7 +16,8 @@ struct TrafficController: Sendable {
 
     /// `GET /calls`.
     func calls(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let filter = try filter(from: context.query)
+        var selection = try filter(from: context.query)
+        selection.scope = try context.scope()
         let limit = try context.query.number("limit", max: Self.maxLimit) ?? Self.defaultCallLimit
         let slot = try renderQueue.admit(context)
 
@@ -25,8 +27,8 @@ struct TrafficController: Sendable {
         } catch {
             throw unavailable(error)
         }
-        return await renderQueue.render(in: slot) {
-            Response(json: CallsDocument(calls.newest(limit, matching: filter), in: request.language))
+        return await renderQueue.render(in: slot) { [selection] in
+            Response(json: CallsDocument(calls.newest(limit, matching: selection), in: request.language))
         }
     }
 
@@ -35,6 +37,7 @@ struct TrafficController: Sendable {
         let query = context.query
         let day = try day(from: query)
         let limit = try query.number("limit", max: Self.maxLimit) ?? Self.maxLimit
+        let scope = try context.scope()
         let slot = try renderQueue.admit(context)
 
         let usage: DayUsage
@@ -44,7 +47,9 @@ struct TrafficController: Sendable {
             throw unavailable(error)
         }
         return await renderQueue.render(in: slot) {
-            Response(json: UsageDocument(usage, on: day, client: query["client"], appid: query["appid"], limit: limit))
+            let client = query["client"]
+            let appid = query["appid"]
+            return Response(json: UsageDocument(usage, on: day, in: scope, client: client, appid: appid, limit: limit))
         }
     }
 

@@ -1,4 +1,5 @@
 import Basics
+import KeeperConfiguration
 
 /// The body of `GET /usage`.
 package struct UsageDocument: Codable, Sendable {
@@ -6,7 +7,7 @@ package struct UsageDocument: Codable, Sendable {
     package var day: String
     /// The requested rows, with the most calls first.
     package var usage: [Row]
-    /// The totals for all 24 hours.
+    /// The totals for all 24 hours, or none for a confined client.
     ///
     /// Filters do not apply to these or to `clients`, which lists the busiest clients first.
     package var hours: [Hour]
@@ -34,7 +35,9 @@ package struct UsageDocument: Codable, Sendable {
         package var failed: Int
     }
 
-    init(_ dayUsage: DayUsage, on day: BeijingDay, client: String?, appid: String?, limit: Int) {
+    init(_ whole: DayUsage, on day: BeijingDay, in scope: Scope, client: String?, appid: String?, limit: Int) {
+        let dayUsage = whole.limited(to: scope)
+        let hasHours = scope.isEverything
         self.day = day.description
 
         var rows: [Row] = []
@@ -49,7 +52,7 @@ package struct UsageDocument: Codable, Sendable {
         rows.sort { (-$0.calls, $0.client, $0.appid, $0.path) < (-$1.calls, $1.client, $1.appid, $1.path) }
         usage = Array(rows.prefix(limit))
 
-        hours = (0..<BeijingDay.hourCount).map { hour in
+        hours = (0..<(hasHours ? BeijingDay.hourCount : 0)).map { hour in
             let counts = dayUsage.hours[hour, default: UsageCounts()]
             return Hour(hour: hour, calls: counts.calls, failed: counts.failed, reads: counts.reads)
         }

@@ -1,3 +1,5 @@
+import KeeperConfiguration
+
 /// One day's request counts, grouped by `UsageKey` and by hour.
 package struct DayUsage: Sendable {
     private static let maxHeaviestClients = 3
@@ -15,6 +17,13 @@ package struct DayUsage: Sendable {
             totals[key.client, default: UsageCounts()] += counts
         }
         return totals
+    }
+
+    /// Returns the scope's rows. A confined scope gets no `hours`, because those are not counted by app.
+    func limited(to scope: Scope) -> DayUsage {
+        guard !scope.isEverything else { return self }
+        let shown = rows.filter { key, _ in scope.includes(requestBy: key.client, for: key.isOverflow ? "" : key.app) }
+        return DayUsage(rows: shown)
     }
 
     /// Returns the heaviest users of each quota.

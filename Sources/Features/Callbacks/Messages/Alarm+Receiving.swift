@@ -44,7 +44,7 @@ extension Alarm {
             advice: saveNewKeys,
             consequence: Localized(en: "after that, its pushes are rejected and lost", zh: "失效后推送会被拒绝并丢失")
         )
-        return Alarm(message, name: app.rawValue)
+        return Alarm(message, name: app.rawValue).owned(by: .app(app))
     }
 
     /// The previous keys have ended, and WeChat has not used the current ones yet.
@@ -59,7 +59,7 @@ extension Alarm {
             advice: saveNewKeys,
             consequence: Localized(en: "until then, its pushes are rejected and lost", zh: "在此之前，推送会被拒绝并丢失")
         )
-        return Alarm(message, name: app.rawValue, isUrgent: true)
+        return Alarm(message, name: app.rawValue, isUrgent: true).owned(by: .app(app))
     }
 
     private static let saveNewKeys = Localized(

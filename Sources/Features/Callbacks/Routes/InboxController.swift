@@ -19,8 +19,10 @@ struct InboxController: Sendable {
         let slot = try renderQueue.admit(context)
         let recent = await broker.recentEvents()
         let directory = context.requester.directory
+        let scope = try context.scope()
+        let language = request.language
         return await renderQueue.render(in: slot) {
-            Response(json: InboxDocument(broker.overview, recent: recent, directory: directory, in: request.language))
+            Response(json: InboxDocument(broker.overview, recent: recent, of: scope, in: directory, language: language))
         }
     }
 

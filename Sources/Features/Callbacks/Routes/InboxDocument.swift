@@ -64,7 +64,13 @@ struct InboxDocument: Encodable {
     let subscriberCount: Int
     let recent: [Event]
 
-    init(_ overview: InboxOverview, recent notes: [EventNote], directory: Directory, in language: Language) {
+    init(
+        _ overview: InboxOverview,
+        recent notes: [EventNote],
+        of scope: Scope,
+        in directory: Directory,
+        language: Language
+    ) {
         bytes = overview.disk.bytes
         maxBytes = overview.disk.maxBytes
         queueBytes = overview.redis?.bytes
@@ -72,11 +78,14 @@ struct InboxDocument: Encodable {
         spooled = directory.configuration.cluster == nil ? 0 : overview.unqueuedCount
         let storeError = overview.redisError ?? overview.diskError
         error = storeError.map { Message.inboxUnavailable(because: $0).sentence(in: language) }
-        subscriberCount = directory.subscribers.count
-        recent = notes.map { Event(id: $0.id, appid: $0.app, type: $0.type, receivedAt: $0.receivedAt.rfc3339()) }
+        recent = notes.filter { scope.includes($0.app) }.map {
+            Event(id: $0.id, appid: $0.app, type: $0.type, receivedAt: $0.receivedAt.rfc3339())
+        }
 
-        let configured = directory.subscribers.map(\.id)
-        let removed = overview.subscribersWithBacklog.subtracting(configured).sorted { $0.description < $1.description }
+        let configured = directory.subscribers.map(\.id).filter { scope.includes($0.app) }
+        subscriberCount = configured.count
+        let withBacklog = overview.subscribersWithBacklog.filter { scope.includes($0.app) }
+        let removed = withBacklog.subtracting(configured).sorted { $0.description < $1.description }
         let queues = (configured + removed).map { (id: $0, queue: overview.queue(of: $0)) }
         let largestFirst = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxRows)
         subscribers = largestFirst.map { id, queue in

@@ -16,7 +16,7 @@ struct LoginController: Sendable {
 
     let sessions: Sessions
     let limiter: RateLimiter
-    let log: RequestLog
+    let recordLogin: ConsoleRoutes.RecordLogin
     let endSession: ConsoleRoutes.EndSession
     /// One for each session, because logouts share a queue with revocations.
     let logoutSlots = Slots(total: 8, perHolder: 1)
@@ -27,16 +27,12 @@ struct LoginController: Sendable {
     func logIn(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try rejectCrossSite(request)
         let body = try await request.collectJSON(members: ["key"])
-        guard let key = body["key"], let holder = context.requester.holder(ofKey: key) else {
-            try context.requester.directory.requireComplete()
-            throw APIError(.unauthorized, .loginKeyUnknown)
-        }
-        try context.requester.accept(as: holder)
+        let holder = try context.requester.authenticate(body["key"] ?? "", unknown: .loginKeyUnknown)
         try holder.client.require(.observe)
-        // Every login is logged, so apply the one rate limit that all clients have by default.
+        // Every login is recorded, so apply the one rate limit that all clients have by default.
         try limiter.admit(holder.client, .reports)
         let id = holder.client.id
-        log.audit(.loggedIn(client: id), client: id, from: context.requester.address)
+        recordLogin(id, context.requester.address)
 
         // Browsers send a cookie to every port of the host, so bind it to a value that only the console has.
         let proof = Crypto.randomBytes(16).hex

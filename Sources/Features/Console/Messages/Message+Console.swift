@@ -2,14 +2,6 @@ package import Localization
 
 /// Messages about the console's login.
 extension Message {
-    package static func loggedIn(client: String) -> Message {
-        Message(
-            code: "console-login",
-            severity: .info,
-            summary: Localized(en: "\(client) logged in to the console", zh: "\(client) 登录了控制台")
-        )
-    }
-
     package static let loginKeyUnknown = Message(
         code: "login-key-unknown",
         severity: .warning,

@@ -9,7 +9,7 @@ extension Directory.KeyHolder {
     ///
     /// All such callers share one synthetic client. Returns nil if `text` is not the AppSecret or `drop-in` does not
     /// allow this.
-    package init?(appSecret text: String, of app: App) {
+    init?(appSecret text: String, of app: App) {
         guard app.acceptsSecretAsKey, let secret = app.secret else { return nil }
         guard Crypto.isEqual(secret.reveal().utf8, text.utf8) else { return nil }
         let client = Client(holding: secret, of: app)

@@ -17,8 +17,8 @@ struct Gatekeeper: Sendable {
     ///
     /// `authorization` is the `Authorization` header, which takes precedence over `session`.
     ///
-    /// - Throws: 401 if the key is missing or invalid, 403 if the client lacks the permission, 400 for an unknown
-    ///   parameter, or 429 if the client is over its rate limit.
+    /// - Throws: 401 if the key is missing or invalid, 403 if the client lacks the permission or the apps, 400 for an
+    ///   unknown parameter, or 429 if the client is over its rate limit.
     func admit(
         _ requester: Requester,
         to route: Route,
@@ -37,6 +37,10 @@ struct Gatekeeper: Sendable {
             client = try authenticate(authorization, from: requester, isCrossSite: isCrossSite)
         }
         try client.require(permission)
+        let mayReachOtherApps = (permission == .observe || permission == .operate) && !route.isScoped
+        if mayReachOtherApps, !Scope(of: client, in: requester.directory).isEverything {
+            throw client.rejection(.allAppsRequired(client: client.id))
+        }
         try query.check(against: route.parameters)
         // A refresh returns the token too, so it counts as a read.
         if permission == .read || permission == .refresh {

@@ -1,5 +1,7 @@
 package import Basics
+import HTTPTypes
 package import KeeperConfiguration
+package import Localization
 import Synchronization
 
 /// The sender of a request, and a snapshot of the directory from when the request arrived.
@@ -85,6 +87,23 @@ package struct Requester: Sendable {
         return holder
     }
 
+    /// Accepts a key, or else the AppSecret of one of `apps` if that app allows it.
+    ///
+    /// - Throws: 401 with the message `unknown` if it is neither, or an error from `accept(as:)`.
+    package func authenticate(
+        _ secret: String,
+        orAppSecretOf apps: [App] = [],
+        unknown: @autoclosure () -> Message
+    ) throws(APIError) -> Directory.KeyHolder {
+        let appSecretHolders = apps.lazy.compactMap { Directory.KeyHolder(appSecret: secret, of: $0) }
+        guard let holder = holder(ofKey: secret) ?? appSecretHolders.first else {
+            try directory.requireComplete()
+            throw APIError(.unauthorized, unknown())
+        }
+        try accept(as: holder)
+        return holder
+    }
+
     /// Returns whether the key has expired.
     ///
     /// Attempts to use an expired key are recorded, so that the console can show who is still using it.
@@ -96,12 +115,10 @@ package struct Requester: Sendable {
 
     /// Accepts the request as coming from the client whose key or pass it carries.
     ///
-    /// Every entry point calls this, so a check that applies to all callers belongs here. Each entry point then does
-    /// its own permission, rate and app checks:
-    /// - `Gatekeeper`, for a key in the `Authorization` header of our own routes.
-    /// - `DropInController`, for a key or an AppSecret on WeChat's token paths, and for Wechaty's `/token`.
+    /// Every way to authenticate ends here, so a check that applies to all callers belongs here:
+    /// - `authenticate`, for a key or an AppSecret in a parameter.
+    /// - `Gatekeeper`, for the `Authorization` header or the session on our own routes.
     /// - `CallerAuthenticator`, for a pass or a key in a gateway call or on WeChat's ticket paths.
-    /// - `Logins`, for a key or an AppSecret in a user login.
     ///
     /// Keyless calls, and ticket reads that use the app's real token, have no client and never get here.
     /// - Throws: 403 unless the client's `from` setting allows the caller's address, or the `revocation` if there is

@@ -74,6 +74,21 @@ extension Message {
 
     // MARK: Permissions and limits
 
+    static func allAppsRequired(client: String) -> Message {
+        Message(
+            code: "all-apps-required",
+            severity: .warning,
+            summary: Localized(
+                en: "this affects the whole cluster, and client \(client) is confined to its apps",
+                zh: "该操作会影响整个集群，而客户端 \(client) 只能访问指定的应用"
+            ),
+            advice: Localized(
+                en: "use an admin's key, or a client that has `apps: all`",
+                zh: "请改用管理员密钥，或 `apps: all` 的客户端"
+            )
+        )
+    }
+
     package static func permissionMissing(client: String, permission: Client.Permission) -> Message {
         let advice =
             switch permission {

@@ -268,4 +268,13 @@ extension Message {
         ),
         advice: Localized(en: "try again shortly, or add nodes", zh: "请稍后重试，或增加节点")
     )
+
+    package static func badValue(name: String, example: String) -> Message {
+        Message(
+            code: "bad-value",
+            severity: .info,
+            summary: Localized(en: "the parameter \(name) is malformed", zh: "参数 \(name) 的格式不对"),
+            advice: Localized(en: "use the format \(name)=\(example)", zh: "请按 \(name)=\(example) 的格式填写")
+        )
+    }
 }

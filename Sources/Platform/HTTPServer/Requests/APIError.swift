@@ -47,6 +47,12 @@ package struct APIError: Error {
         APIError(.badRequest, message, errcode: errcode)
     }
 
+    package func with(errcode: Int) -> APIError {
+        var failure = self
+        failure.errcode = errcode
+        return failure
+    }
+
     /// The failure in the only form that SDKs understand: HTTP 200 and one of WeChat's errcodes.
     package var inWeChatStyle: APIError {
         var failure = self

@@ -33,16 +33,6 @@ package final class RequestLog: Sendable {
         }
     }
 
-    /// Logs an action for the audit trail, without throttling, so the calling code must limit the rate.
-    package func audit(_ message: Message, client: String, from address: IPAddress) {
-        let metadata: Logger.Metadata = [
-            "audit": .stringConvertible(true),
-            "address": "\(address)",
-            "client": "\(client)",
-        ]
-        logger.log(message, metadata: metadata)
-    }
-
     /// Logs each kind of message at most once a minute per client, along with how many were suppressed before it.
     package func warn(_ message: Message, client: String? = nil, metadata: Logger.Metadata = [:]) {
         throttled.log(message, about: client, metadata: metadata)

@@ -33,6 +33,8 @@ package struct Route: Sendable {
     let handler: Handler
     /// Whether `node.public` serves it too.
     private(set) var isPublic = false
+    /// Whether the handler shows and changes only what is in the client's `Scope`.
+    private(set) var isScoped = false
     /// Nil if the outcomes of its requests are not counted.
     private(set) var outcomeKind: OutcomeSeries.Kind?
     /// Runs before the access check.
@@ -78,6 +80,15 @@ package struct Route: Sendable {
     package func madePublic() -> Route {
         var route = self
         route.isPublic = true
+        return route
+    }
+
+    /// Returns a route that a confined client may use too, because its handler applies the client's `Scope`.
+    ///
+    /// Without this, a route for `observe` or `operate` rejects such a client.
+    package func scoped() -> Route {
+        var route = self
+        route.isScoped = true
         return route
     }
 

@@ -33,6 +33,11 @@ package struct RouteContext: RequestContext {
         return client
     }
 
+    /// What the client may see.
+    package func scope() throws(APIError) -> Scope {
+        Scope(of: try requireClient(), in: requester.directory)
+    }
+
     /// Returns the app with this name, or the client's only app if the name is nil.
     ///
     /// Only a client with access to all apps is told that an app does not exist.

@@ -129,9 +129,7 @@ package final class Directory: Sendable {
     /// Returns the only candidate that the client may use.
     ///
     /// Every key or pass that reads a credential or sends a call goes through this check or the one above.
-    /// There are two exceptions:
-    /// `observe` sees every app regardless of the client's `apps`, and a ticket read that uses the app's real token has
-    /// no client.
+    /// The exception is a ticket read that uses the app's real token, which has no client.
     package func app(among candidates: [App], for client: Client) throws(AppRejection) -> App {
         let mayUseAllApps = client.apps == nil
         if candidates.isEmpty, mayUseAllApps { throw .notFound }

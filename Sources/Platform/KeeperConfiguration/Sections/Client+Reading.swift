@@ -54,6 +54,7 @@ extension Client {
             section.key("apps").warn(.adminHasAllApps)
             apps = nil
         }
+        isMonitor = permissions == [.observe] && apps == [] && section.key("apps").isList
         calls = section.key("calls").list(mayBeEmpty: false).compactMap(Self.pathPrefix)
         if !can(.call) {
             section.key("calls").forbid(requiring: "can: [call]")
@@ -87,11 +88,10 @@ extension Client {
         return Key(digest: digest, expiry: expiry)
     }
 
-    /// Reads a list of appids, or returns nil for `all`.
+    /// Reads a list of appids or `none`, or returns nil for `all`.
     private static func apps(_ value: ConfigNode, isKnown: (AppID) -> Bool) -> Set<AppID>? {
         guard value.isList else {
-            _ = value.notBlank.text(.appidsOrAll) { $0 == "all" }
-            return nil
+            return value.notBlank.text(.appidsOrAll) { $0 == "all" || $0 == "none" } == "none" ? [] : nil
         }
         let allowed: Allowed = value.reader.isFromAPI ? .configuredAppid : .listedAppid
         let appids = value.list(maxCount: App.maxCount).compactMap { item in

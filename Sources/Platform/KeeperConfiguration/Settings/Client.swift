@@ -54,6 +54,10 @@ package struct Client: Sendable, Equatable {
     package var keys: [Key]
     /// The apps that the client may use, or nil for all apps.
     package var apps: Set<AppID>?
+    /// Whether the client has `can: [observe]` and `apps: []`, and so sees all apps but can use none.
+    ///
+    /// With `apps: none`, it sees none either.
+    package var isMonitor = false
     package var permissions: Set<Permission>
     /// The path prefixes that the client may call through the gateway, or empty for all paths.
     package var calls: [String] = []
@@ -103,7 +107,8 @@ package struct Client: Sendable, Equatable {
         // An empty list allows all paths.
         let prefixes = other.calls.isEmpty ? ["/"] : other.calls
         let hasAllPaths = !other.can(.call) || prefixes.allSatisfy(mayCall)
-        return keepsAllPermissions && hasAllApps && hasAllPaths
+        let seesAsMuch = !other.isMonitor || isMonitor || apps == nil
+        return keepsAllPermissions && hasAllApps && hasAllPaths && seesAsMuch
     }
 
     /// Whether the client may connect from this address.
@@ -127,6 +132,9 @@ extension Client {
         var settings: [String: JSONValue] = [:]
         settings["id"] = .text(id)
         settings["apps"] = appids.map(JSONValue.list) ?? .text("all")
+        if apps == [], permissions == [.observe], !isMonitor {
+            settings["apps"] = .text("none")
+        }
         settings["can"] = .list(Permission.allCases.filter(permissions.contains).map { .text($0.rawValue) })
         settings["calls"] = JSONValue(nonEmpty: calls)
         settings["from"] = JSONValue(nonEmpty: networks.map(\.description))

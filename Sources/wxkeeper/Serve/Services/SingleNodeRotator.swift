@@ -2,6 +2,7 @@ import Alarms
 import KeeperConfiguration
 import KeeperCore
 import KeeperNode
+import KeeperRegistry
 import KeeperStore
 import Localization
 import Logging
@@ -49,6 +50,7 @@ struct SingleNodeRotator: Sendable {
             return error
         }
         logger.log(.secretRotated)
+        node.record(HistoryEntry(.secretReplaced))
         return nil
     }
 }

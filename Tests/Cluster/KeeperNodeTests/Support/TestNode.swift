@@ -39,8 +39,8 @@ struct TestNode {
 
     @discardableResult
     func waitForHistory(where isComplete: (History) -> Bool) async throws -> History {
-        try await eventually("the history") { isComplete(try await service.history(of: nil, limit: 50)) }
-        return try await service.history(of: nil, limit: 50)
+        try await eventually("the history") { isComplete(await service.history(matching: HistoryQuery(limit: 50))) }
+        return await service.history(matching: HistoryQuery(limit: 50))
     }
 
     /// Revokes the token and reports it, again only if the report times out on a busy machine.

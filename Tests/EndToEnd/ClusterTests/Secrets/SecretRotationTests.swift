@@ -38,6 +38,8 @@ import WeChatSimulator
             #expect(cluster.issuedTokens == issuedTokens)
             #expect(try await cluster.front.call(with: oldPass)["errcode"] == "42001")
             #expect(try await cluster.front.get("/history").text.contains("wxremoved"))
+            let history = try await cluster.front.get("/history").text
+            #expect(history.ranges(of: "use a new secret").count == cluster.nodes.count)
             #expect(try await cluster.admin(0).get("/admin/clients/shop").text.contains("last_seen"))
             // The load makes one call for each push.
             try await eventually("the usage has every call", every: .milliseconds(250)) {
@@ -84,6 +86,7 @@ import WeChatSimulator
             #expect(try await cluster.countCalls(since: firstDay) == 1)
             #expect(try await cluster.front.get("/calls").text.contains(#""client":"caller""#))
             #expect(try await cluster.front.get("/history").text.contains("added client shop"))
+            #expect(try await cluster.front.get("/history").text.ranges(of: "use a new secret").count == 1)
             #expect(try await cluster.admin(0).get("/admin/clients/caller").text.contains("last_seen"))
         }
     }

@@ -14,6 +14,7 @@ import Testing
 
             try await machine.expectClientsAndEvent()
             try await machine.expectTokenAndPass()
+            try await machine.expectChanges()
         }
     }
 
@@ -73,6 +74,7 @@ import Testing
             try await machine.expectClientsAndEvent()
             try await machine.expectTokenAndPass()
             try await machine.expectOldMember()
+            try await machine.expectChanges()
         }
     }
 }
@@ -106,6 +108,10 @@ extension Machine {
         try await expectToken()
         // An invalid pass would get 42001. This one gets as far as the unreachable WeChat.
         try await waitUntil(callWithPass, prints: #""errcode":-1"#)
+    }
+
+    fileprivate func expectChanges() async throws {
+        try await waitUntil("WXKEEPER_KEY=the-admin-key-of-the-samples wxkeeper history", prints: "revoked client")
     }
 
     fileprivate func expectOldMember() async throws {

@@ -6,12 +6,13 @@ import { t } from "./language.js";
 import { now, resource, withQuery } from "./requests.js";
 import { route } from "./route.js";
 import { status } from "./status.js";
-import { badge, empty, small } from "./widgets.js";
+import { badge, code, empty, small } from "./widgets.js";
 
 const HISTORY_LIMIT = 50;
 
-export function historyResource(appid) {
-  return resource("history", withQuery("history", { appid, limit: HISTORY_LIMIT }), 5000);
+/** `filters` may have `appid`, `client`, `since` and `limit`. */
+export function historyResource(filters = {}) {
+  return resource("history", withQuery("history", { limit: HISTORY_LIMIT, ...filters }), 5000);
 }
 
 export function eventList(entries, count) {
@@ -22,14 +23,21 @@ export function eventList(entries, count) {
 function eventItem(entry) {
   const details = [
     !isClientAction(entry) && entry.client && t(`by ${entry.client}`, `操作人 ${entry.client}`),
+    entry.address && t(`from ${entry.address}`, `来自 ${entry.address}`),
     entry.appid && entry.appid !== route.id && (entry.name ?? entry.appid),
     !isAboutLease(entry) && !isAboutMember(entry) && t(`on ${entry.node}`, `节点 ${entry.node}`),
     entry.reason,
   ];
-  const text = element("div", eventTitle(entry), small(details.filter(Boolean).join(" · ")));
+  const settings = (entry.settings ?? []).map(settingLine);
+  const text = element("div", eventTitle(entry), small(details.filter(Boolean).join(" · ")), settings);
   const key = `${entry.at_ms} ${entry.appid} ${entry.summary}`;
   const time = element("time", formatTime(entry.at_ms));
   return element(entry.outcome === "failed" ? "li.failed" : "li", { key }, time, text);
+}
+
+function settingLine(setting) {
+  const values = setting.secret ? t("changed", "已更改") : `${setting.old ?? "–"} → ${setting.new ?? "–"}`;
+  return small(code(setting.name), " ", values);
 }
 
 function isAboutLease(entry) {
@@ -42,7 +50,7 @@ function isAboutMember(entry) {
 
 /** Whether a client caused the entry. If so, its summary already names the client. */
 function isClientAction(entry) {
-  return entry.type === "operator-request" || entry.type === "change";
+  return ["operator-request", "change", "login"].includes(entry.type);
 }
 
 function eventTitle(entry) {

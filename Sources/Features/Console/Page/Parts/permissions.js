@@ -14,6 +14,11 @@ export function canOperate() {
   return status.can_operate && isStatusCurrent();
 }
 
+/** What affects the whole cluster needs all apps. */
+export function canOperateCluster() {
+  return canOperate() && !status.is_confined;
+}
+
 export function canEdit() {
   return status.can_admin && status.accepts_changes && isStatusCurrent();
 }
@@ -72,7 +77,7 @@ export function allPermissions() {
     ["listen", "listen", t("Pull callback events", "拉取订阅的回调事件")],
     ["login", "login", t("Log users in", "小程序和网页的用户登录")],
     ["observe", "observe", t("View the console and metrics", "查看控制台和监控指标")],
-    ["operate", "operate", t("Force a refresh, switch the leader", "强制刷新、切换 leader")],
+    ["operate", "operate", t("Force a refresh; with all apps, switch the leader", "强制刷新；可访问全部应用时还能切换 leader")],
     ["admin", "admin", t("Full access, including apps and clients", "全部权限，可管理应用和客户端")],
   ];
 }

@@ -12,6 +12,7 @@ import { focusView, handleRouteChange, href, route } from "../Parts/route.js";
 import { pollStatus, status, statusError, statusUpdatedAt } from "../Parts/status.js";
 import { badge, brand, button, icon, languageButton, loaded, notice, small } from "../Parts/widgets.js";
 import { appsView, appView } from "../Views/apps.js";
+import { auditView } from "../Views/audit.js";
 import { callbacksView } from "../Views/callbacks.js";
 import { callsView } from "../Views/calls.js";
 import { clientsView, clientView } from "../Views/clients.js";
@@ -42,6 +43,7 @@ function views() {
     },
     { name: "calls", title: t("Calls", "调用记录"), list: callsView, icon: "M2 5h12l-3-3M14 11H2l3 3" },
     { name: "callbacks", title: t("Callbacks", "回调"), list: callbacksView, icon: "M2 9v5h12V9M8 2v8M5 7l3 3l3-3" },
+    { name: "audit", title: t("Audit", "操作记录"), list: auditView, icon: "M3 2h10v12H3zM6 6h4M6 10h4" },
     { name: "nodes", title: t("Nodes", "节点"), list: nodesView, icon: "M2 2h12v5H2zM2 9h12v5H2zM5 4.5h0M5 11.5h0" },
   ];
 }

@@ -120,7 +120,7 @@ export function appView(appid) {
     element(
       "div.columns",
       card("settings", t("Settings", "配置"), null, loaded(settings, appDetails)),
-      card("history", t("History", "历史记录"), null, loaded(historyResource(appid), appEvents)),
+      card("history", t("History", "历史记录"), null, loaded(historyResource({ appid }), appEvents)),
     ),
   ];
 }

@@ -25,7 +25,7 @@ export function callsView() {
   const isFiltered = CALL_FILTERS.some(filterText);
   const toolbar = element(
     "div.toolbar",
-    textFilter("search", t("rid, path or errmsg", "rid、路径或 errmsg"), "grow"),
+    textFilter("search", t("rid, path, address or errmsg", "rid、路径、来源地址或 errmsg"), "grow"),
     textFilter("client", t("Client", "客户端"), "short"),
     textFilter("appid", "appid", "short"),
     textFilter("errcode", "errcode", "short"),
@@ -60,7 +60,7 @@ function callList({ calls, explanations }, limit, isFiltered) {
     { title: t("Time", "时间"), cell: callTimeCell },
     { title: t("Result", "结果"), cell: call => resultCell(call, explanations) },
     { title: t("Path and rid", "接口和 rid"), cell: callPathCell, style: "wide" },
-    { title: t("Client", "客户端"), cell: call => clientLink(call.client) },
+    { title: t("Client", "客户端"), cell: call => [clientLink(call.client), call.address && small(call.address)] },
     { title: t("App", "应用"), cell: call => appLink(call.appid) },
     { title: t("Duration", "耗时"), cell: call => `${formatNumber(call.ms)} ms`, style: "figure" },
   ];

@@ -105,7 +105,7 @@ function clientFields(client) {
     choiceField("checkbox", "can", t("Permissions", "权限"), allPermissions(), client.can),
     notice("accent", { id: "access-note", role: "status" }),
     choiceField("radio", "scope", t("Apps", "可访问的应用"), scopes, [hasAllApps ? "all" : "some"]),
-    appsField(hasAllApps ? [] : client.apps),
+    appsField(Array.isArray(client.apps) ? client.apps : []),
     adminKeyField(),
     restrictionFields(client),
   ];

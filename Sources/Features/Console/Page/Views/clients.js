@@ -28,7 +28,7 @@ function permissionBadges(client) {
 
 function appsOfClient(client, limit) {
   if (client.apps === "all") return t("All apps", "全部应用");
-  if (client.apps.length === 0) return t("None", "无");
+  if (client.apps === "none" || client.apps.length === 0) return t("None", "无");
   const links = client.apps.slice(0, limit).map((appid, index) => [index > 0 && t(", ", "、"), appLink(appid)]);
   return [links, client.apps.length > limit && ` +${client.apps.length - limit}`];
 }
@@ -166,6 +166,7 @@ export function clientView(id) {
     id,
     [link(href("clients"), t("Clients", "客户端")), " / ", id],
     element("a.button", { href: callsHref({ client: id }) }, t("View calls", "查看调用")),
+    element("a.button", { href: href("audit", null, { client: id }) }, t("View audit trail", "查看操作记录")),
     isEditable && button(t("Edit", "编辑"), () => showEditClient(client)),
     isRotatable && button(t("Rotate key", "更换密钥"), () => showRotateKey(client)),
     isRevocable && button(t("Revoke", "吊销"), () => showRevokeClient(client), "risky"),

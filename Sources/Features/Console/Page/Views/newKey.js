@@ -53,6 +53,7 @@ function snippetsFor(client) {
 }
 
 function exampleAppID(client) {
+  if (client.apps === "none") return "APPID";
   if (client.apps !== "all") return client.apps[0] ?? "APPID";
   const appids = new Set(status.apps.map(app => ownerOf(app.appid)));
   return appids.size === 1 ? [...appids][0] : "APPID";

@@ -5,7 +5,7 @@ import { element } from "../Parts/dom.js";
 import { formatDuration, formatList, formatMessage, formatNumber, timeAgo } from "../Parts/format.js";
 import { eventList, historyResource } from "../Parts/history.js";
 import { t } from "../Parts/language.js";
-import { canOperate } from "../Parts/permissions.js";
+import { canOperateCluster } from "../Parts/permissions.js";
 import { request } from "../Parts/requests.js";
 import { status, statusError } from "../Parts/status.js";
 import {
@@ -13,7 +13,7 @@ import {
 } from "../Parts/widgets.js";
 
 export function nodesView() {
-  const canStepDown = canOperate() && Boolean(status.leader) && status.nodes.length > 1;
+  const canStepDown = canOperateCluster() && Boolean(status.leader) && status.nodes.length > 1;
   const subtitle = t(`As seen by node ${status.node.name}.`, `本页数据来自节点 ${status.node.name}。`);
   const terms = loaded(historyResource(), data => eventList(data.terms, 10));
   return [
@@ -136,7 +136,7 @@ function statusCell(node) {
 }
 
 function removeButton(node) {
-  return node.state !== "up" && canOperate() && button(t("Remove", "移除"), () => showRemoval(node));
+  return node.state !== "up" && canOperateCluster() && button(t("Remove", "移除"), () => showRemoval(node));
 }
 
 function nodeBadge(node) {
@@ -163,7 +163,7 @@ function rotationCard({ needed, summary, needs, advice }) {
 }
 
 function alarmsCard() {
-  const canTest = status.has_webhook && status.can_operate && !statusError;
+  const canTest = status.has_webhook && status.can_operate && !status.is_confined && !statusError;
   const testButton = canTest && button(t("Send a test alarm", "发送测试告警"), showAlarmTest);
   return card("alarms", t("Alarms", "告警"), testButton, element("p.card-text", webhookState()));
 }

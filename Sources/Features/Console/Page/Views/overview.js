@@ -20,9 +20,15 @@ export function overviewView() {
   return [
     viewHeader(t("Overview", "概览")),
     clusterCard(),
-    trafficSummary(last24Hours(today, yesterday), today),
+    status.is_confined ? teamSummary(today) : trafficSummary(last24Hours(today, yesterday), today),
     historyCards(),
   ];
+}
+
+/** Hours are counted only for the whole cluster, so a client that is confined to some apps sees the day's rows. */
+function teamSummary(today) {
+  const title = t("Busiest callers and readers today", "今日调用和读取排行");
+  return [element("div.tiles", tokenTile()), busiestCard(title, t("Requests", "次数"), today, today.data?.usage ?? [])];
 }
 
 /** Leads with gateway calls if there are any, and otherwise with reads. */

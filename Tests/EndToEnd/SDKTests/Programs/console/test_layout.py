@@ -14,7 +14,8 @@ PHONE = {"width": 390, "height": 664}  # What Safari's toolbars leave of an iPho
 @pytest.mark.parametrize("app_count", [27])
 def test_checks_every_view_at_every_width(failed_call, operator):
     page = operator.page
-    for view in ("overview", "apps", "apps/wxshop", "clients", "clients/shop", "calls", "callbacks", "nodes"):
+    views = ("overview", "apps", "apps/wxshop", "clients", "clients/shop", "calls", "callbacks", "audit", "nodes")
+    for view in views:
         page.goto(f"{operator.url}#/{view}")
         page.wait_for_selector(f"nav [aria-current][href='#/{view.split('/')[0]}']")
         expect(page.locator("[aria-busy]")).to_have_count(0)

@@ -1,4 +1,5 @@
 package import KeeperCore
+package import Localization
 
 /// A history event in its stored form.
 ///
@@ -19,6 +20,20 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case operatorRequest = "operator-request"
         /// An administrator has changed an app or a client.
         case change
+        /// A login to the console.
+        case login
+        case secretRotation = "secret-rotation"
+    }
+
+    /// The client that requested something, and its address.
+    package struct Author: Sendable {
+        package let client: String
+        package let address: String?
+
+        package init(client: String, address: String?) {
+            self.client = client
+            self.address = address
+        }
     }
 
     package enum Outcome: String, Codable, Sendable {
@@ -32,6 +47,12 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package var node = ""
     /// The client that requested the operation.
     package var client: String?
+    /// Where the client's request came from.
+    package var address: String?
+    /// What a change did to the settings of its app or client.
+    package var settings: [SettingChange]?
+    /// Why the client's request failed.
+    package var failure: Localized?
     /// The term that began or ended.
     package var epoch: Epoch?
     /// Nil if the event is about the lease or a client.
@@ -48,7 +69,7 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     /// The time and node are filled in when it is recorded.
     package init(
         _ event: HistoryEvent,
-        client: String? = nil,
+        by author: Author? = nil,
         epoch: Epoch? = nil,
         app: CredentialID? = nil,
         fingerprint: Fingerprint? = nil,
@@ -56,7 +77,8 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         tookMs: Int64? = nil
     ) {
         self.event = event
-        self.client = client
+        client = author?.client
+        address = author?.address
         self.epoch = epoch
         self.app = app
         self.fingerprint = fingerprint
@@ -72,16 +94,28 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case .diedEarly: .repair
         case .nodeCrashed: .crash
         case .nodeLost, .nodeRemoved: .membership
-        case .forcedRefresh, .requestedStepDown: .operatorRequest
+        case .forcedRefresh, .forcedRefreshEnded, .requestedStepDown: .operatorRequest
         case .changed, .mayHaveChanged: .change
+        case .loggedIn: .login
+        case .secretReplaced: .secretRotation
         }
     }
 
     package var outcome: Outcome {
         switch event {
         case .diedEarly, .forcedRefresh, .requestedStepDown, .mayHaveChanged: .started
-        case .tookLease, .resigned, .lostLease, .fetched, .changed, .nodeRemoved: .succeeded
+        case .tookLease, .resigned, .lostLease, .fetched, .changed, .nodeRemoved, .loggedIn, .secretReplaced:
+            .succeeded
+        case .forcedRefreshEnded: failure == nil ? .succeeded : .failed
         case .fetchFailed, .storedLate, .nodeCrashed, .nodeLost: .failed
+        }
+    }
+
+    /// The id of the client that was changed, if the entry is about one.
+    package var changedClient: String? {
+        switch event {
+        case .changed(let change, _), .mayHaveChanged(let change, _): change.client
+        default: nil
         }
     }
 }
