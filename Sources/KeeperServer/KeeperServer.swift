@@ -61,6 +61,7 @@ package struct KeeperServer: Sendable {
             tokens: tokens,
             passes: authenticator,
             resources: resources,
+            discardEvents: broker.discardOwnEvents,
             logger: logger
         )
         routes += ConsoleRoutes.all(resources: resources, recordLogin: node.recordLogin, endSession: node.end)

@@ -78,8 +78,8 @@ package protocol NodeAPI: Sendable {
     /// What is wrong in the cluster, computed in time proportional to the number of apps.
     func alarms(in snapshot: Snapshot) -> AlarmList
 
-    /// A whole section of this node's status, for a peer that has seen only its digest.
-    func statusSection(named name: String) -> String?
+    /// Where a feature adds a `StatusSection` to this node's status.
+    var sections: StatusSections { get }
 
     /// The node's metrics since it started.
     var measurements: NodeMetrics { get }
@@ -128,10 +128,16 @@ package protocol NodeAPI: Sendable {
 
     // MARK: Members
 
-    /// Sets how many events exist only on each node's disk.
+    /// What the roster remembers of each member's callback events.
+    var backlogs: [NodeName: Roster.Backlog] { get }
+
+    /// Saves edited `backlogs` in the roster, or returns false if one of them has changed since it was read.
+    func updateBacklogs(_ edited: [NodeName: Roster.Backlog]) async -> Bool
+
+    /// Asks another node to delete a subscriber's events from its disk.
     ///
-    /// Omitting a node resets its count to zero, but only if this process has reported a count for it before.
-    func recordUnqueuedEvents(_ counts: [NodeName: Int])
+    /// - Returns: How many of them were not in Redis, or nil if the node has not confirmed it within eight seconds.
+    func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: Member) async -> Int?
 
     /// Removes an absent member for the whole cluster, and returns its last status.
     ///

@@ -26,6 +26,7 @@ package final class NodeService: Sendable {
     package let directory: CurrentDirectory
     package let outcomes = OutcomeLedger()
     package let callWatch = CallWatch()
+    package let sections: StatusSections
     /// The loop has a thread of its own, so that a busy cooperative pool cannot make the node lose its lease.
     let thread = TaskThread()
 
@@ -41,7 +42,6 @@ package final class NodeService: Sendable {
     private let alarms: NodeAlarms
     private let processDetails: ProcessDetails
     private let ownStatus: OwnStatus
-    private let sections = StatusSections()
     private let peers: PeerClient
     private let table: ReadTable
     private let reporter: Reporter
@@ -90,8 +90,9 @@ package final class NodeService: Sendable {
             caFile: configuration.node.peersCA,
             maxForwards: maxForwards
         )
+        sections = StatusSections(peers: { [table] in table.node.reportingPeers }, fetch: peers.section)
         alarms = NodeAlarms(
-            section: StatusSection("alarms", in: sections, table: table, client: peers),
+            section: StatusSection("alarms", in: sections),
             table: table,
             directory: directory,
             clock: clock
@@ -125,8 +126,8 @@ package final class NodeService: Sendable {
         ownStatus = OwnStatus(table: table, registrar: registrar, sections: sections, processDetails: processDetails)
         alarmMonitor = AlarmMonitor(
             alarms: alarms,
-            logs: StatusSection("notifications", in: sections, table: table, client: peers),
-            turns: StatusSection("turn", in: sections, table: table, client: peers),
+            logs: StatusSection("notifications", in: sections),
+            turns: StatusSection("turn", in: sections),
             file: notifications,
             table: table,
             directory: directory,
@@ -308,7 +309,7 @@ package final class NodeService: Sendable {
         let monitor = OutcomeMonitor(
             node: name,
             ledger: outcomes,
-            section: StatusSection("outcomes", in: sections, table: table, client: peers),
+            section: StatusSection("outcomes", in: sections),
             directory: directory,
             board: alarms.board
         )
@@ -345,10 +346,6 @@ extension NodeService: NodeAPI {
 
     package func alarms(in snapshot: Snapshot) -> AlarmList {
         alarms.list(in: snapshot)
-    }
-
-    package func statusSection(named name: String) -> String? {
-        sections[name]
     }
 
     package func read(_ id: CredentialID) -> TokenReading {
@@ -427,8 +424,14 @@ extension NodeService: NodeAPI {
         try await peers.askToTestFetches(leader)
     }
 
-    package func recordUnqueuedEvents(_ counts: [NodeName: Int]) {
-        memberMonitor.recordUnqueuedEvents(counts)
+    package var backlogs: [NodeName: Roster.Backlog] { memberMonitor.backlogs }
+
+    package func updateBacklogs(_ edited: [NodeName: Roster.Backlog]) async -> Bool {
+        await memberMonitor.update(edited)
+    }
+
+    package func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: Member) async -> Int? {
+        await peers.discardEvents(of: subscriber, at: peer)
     }
 
     package func removeMember(

@@ -2,15 +2,10 @@ import HTTPServer
 import HTTPTypes
 import HummingbirdCore
 import KeeperNode
-import Logging
 
 /// Handles requests from other nodes in the cluster.
 struct PeerController: Sendable {
-    private let responder: PeerResponder
-
-    init(node: any NodeAPI, logger: Logger) {
-        responder = PeerResponder(node: node, logger: logger)
-    }
+    let responder: PeerResponder
 
     /// `POST /internal/refresh`.
     func handle(_ request: Request, context: RouteContext) async throws(APIError) -> Response {

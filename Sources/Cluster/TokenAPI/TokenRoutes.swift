@@ -12,6 +12,7 @@ package enum TokenRoutes {
         tokens: Tokens,
         passes: any PassProvider,
         resources: ServerResources,
+        discardEvents: @escaping PeerResponder.DiscardEvents,
         logger: Logger
     ) -> [Route] {
         let limiter = resources.limiter
@@ -26,7 +27,7 @@ package enum TokenRoutes {
             limiter: limiter,
             slots: resources.operationSlots
         )
-        let peers = PeerController(node: node, logger: logger)
+        let peers = PeerController(responder: PeerResponder(node: node, discardEvents: discardEvents, logger: logger))
 
         let reader = Route.Audience.client(.read)
         let observer = Route.Audience.client(.observe)

@@ -48,17 +48,11 @@ package struct CallbackService: Service {
     /// On graceful shutdown, it waits for in-flight deliveries to finish.
     package func run() async throws {
         await withDiscardingTaskGroup { group in
-            group.addTask { await broker.run(role: { role }, on: node) }
+            group.addTask { await broker.run() }
             try? await gracefulShutdown()
             await broker.finish(within: Self.gracePeriod)
             group.cancelAll()
         }
-    }
-
-    private var role: EventBroker.Role {
-        let state = node.state
-        let leader = state.leader(at: node.now)?.name
-        return EventBroker.Role(leader: leader, isDraining: node.isDraining)
     }
 }
 

@@ -14,23 +14,12 @@ import Threads
 /// It connects the parts and runs their background work. On any node, `PushAcceptor` takes pushes in, `EventStore` keeps
 /// them, and `Dispatcher` and `PullQueues` hand them out.
 package final class EventBroker: Sendable {
-    /// The node state that the broker depends on.
-    package struct Role: Sendable {
-        /// Nil if there is no leader.
-        let leader: NodeName?
-        let isDraining: Bool
-
-        package init(leader: NodeName?, isDraining: Bool) {
-            self.leader = leader
-            self.isDraining = isDraining
-        }
-    }
-
     private static let roundPeriod = Duration.seconds(1)
 
     let keyUses: KeyUses
     let acceptor: PushAcceptor
     let pullQueues: PullQueues
+    private let host: any NodeAPI
     private let node: NodeName
     private let logger: Logger
     private let directory: CurrentDirectory
@@ -38,6 +27,7 @@ package final class EventBroker: Sendable {
     private let store: EventStore
     private let relay: Relay
     private let monitor: BacklogMonitor
+    private let discarder: BacklogDiscarder
     private let sender: PushSender
     private let dispatcher: Dispatcher
     private let report: OwnReport
@@ -53,7 +43,7 @@ package final class EventBroker: Sendable {
     ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
     ///   - recorder: Where replies are counted.
     package init(
-        directory: CurrentDirectory,
+        host: any NodeAPI,
         folder: String,
         queue: SharedQueue?,
         keyring: Keyring,
@@ -61,8 +51,10 @@ package final class EventBroker: Sendable {
         recorder: RequestRecorder,
         logger: Logger
     ) {
+        let directory = host.directory
         let settings = directory.value.configuration.node
         let inbox = Inbox(folder: folder, maxBytes: settings.inboxSize)
+        self.host = host
         self.directory = directory
         self.logger = logger
         node = settings.id
@@ -73,7 +65,8 @@ package final class EventBroker: Sendable {
         self.keyring = keyring
         store = EventStore(inbox: inbox, shared: queue, keyring: keyring, directory: directory)
         relay = Relay(store: store, directory: directory)
-        monitor = BacklogMonitor(report: report, store: store, relay: relay, keyring: keyring)
+        monitor = BacklogMonitor(host: host, report: report, store: store, relay: relay)
+        discarder = BacklogDiscarder(host: host, store: store, relay: relay, monitor: monitor)
         sender = PushSender(maxDeliveries: maxDeliveries, logger: ThrottledLogger(logger))
 
         let half = maxDeliveries / 2
@@ -94,21 +87,14 @@ package final class EventBroker: Sendable {
             maxReplies: half
         )
         pullQueues = PullQueues(store: store, keyring: keyring, dispatcher: dispatcher, report: report)
-        health = InboxHealth(
-            node: node,
-            store: store,
-            monitor: monitor,
-            keyUses: keyUses,
-            directory: directory,
-            logger: logger
-        )
+        health = InboxHealth(host: host, store: store, monitor: monitor, keyUses: keyUses, logger: logger)
     }
 
     /// Delivers events and monitors the backlog until the task is cancelled, and then closes the stores.
     ///
     /// A node that has never had a subscriber or a push touches neither Redis nor the disk.
-    package func run(role: @escaping @Sendable () -> Role, on host: any NodeAPI) async {
-        let duty: @Sendable () -> DeliveryDuty = { self.duty(as: role()) }
+    package func run() async {
+        let duty: @Sendable () -> DeliveryDuty = { self.duty }
         await withDiscardingTaskGroup { group in
             group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, duty: duty) }
             if store.shared != nil {
@@ -121,10 +107,10 @@ package final class EventBroker: Sendable {
                 group.addTask { try? await self.store.reencryptInbox() }
             }
             group.addTask { await self.everySecond(self.store.renewClaims) }
-            group.addTask { await self.health.monitorDisk(on: host) }
+            group.addTask { await self.health.monitorDisk() }
             group.addTask { await self.everySecond(self.reconcile) }
-            group.addTask { await self.everySecond { await self.refreshBacklog(on: host) } }
-            group.addTask { await self.health.monitorAlarms(on: host) }
+            group.addTask { await self.everySecond(self.refreshBacklog) }
+            group.addTask { await self.health.monitorAlarms() }
             group.addTask { await self.acceptor.run() }
         }
         await store.inbox.close()
@@ -143,17 +129,21 @@ package final class EventBroker: Sendable {
             while !self.sender.isIdle, await Task.pause(for: Lane.pollPeriod) {}
         }
         guard store.shared != nil else { return }
-        await monitor.refresh()
+        for _ in 1...InboxRecords.maxAttempts {
+            if await monitor.refresh(lag: .zero) { break }
+        }
         let count = overview.redisError == nil ? report.value.unqueuedCount : overview.unqueuedCount
         if count > 0 {
             logger.log(.eventsLeftOnDisk(count: count))
         }
     }
 
-    private func duty(as role: Role) -> DeliveryDuty {
-        var candidates = overview.deliveringPeers(leader: role.leader)
-        candidates[node] = role.isDraining ? nil : report.value.unreachable
-        return DeliveryDuty(node: node, leader: role.leader, candidates: candidates)
+    private var duty: DeliveryDuty {
+        let state = host.state
+        let leader = state.leader(at: host.now)?.name
+        var candidates = overview.deliveringPeers(leader: leader, upNodes: Set(state.view.peers.map(\.name)))
+        candidates[node] = host.isDraining ? nil : report.value.unreachable
+        return DeliveryDuty(node: node, leader: leader, candidates: candidates)
     }
 
     /// Whether this node has ever had a subscriber, a push, or keys whose use it must report.
@@ -195,8 +185,11 @@ package final class EventBroker: Sendable {
     /// Deletes a subscriber's events on every running node and in Redis, within a few seconds.
     /// - Throws: If Redis is unavailable.
     package func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> DiscardResult {
-        try await monitor.discard(subscriber)
+        try await discarder.discard(subscriber)
     }
+
+    /// Does this node's part in another node's `discard`.
+    package var discardOwnEvents: PeerResponder.DiscardEvents { relay.discard }
 
     /// Re-encrypts the events in Redis and on this node's disk, and erases their old ciphertexts from the disk.
     ///
@@ -220,17 +213,11 @@ package final class EventBroker: Sendable {
         } while await Task.pause(for: Self.roundPeriod)
     }
 
-    private func refreshBacklog(on host: any NodeAPI) async {
-        monitor.setUpNodes(Set(host.view.members.filter { $0.state == .up }.map(\.name)))
-        await monitor.deleteReports(of: host.view.removed)
+    private func refreshBacklog() async {
         report.update { $0.keyUses = keyUses.reported }
         await monitor.refresh()
-        let overview = overview
-        for use in overview.peers.flatMap({ $0.content.keyUses ?? [] }) {
+        for use in overview.peers.flatMap(\.keyUses) {
             keyUses.merge(use)
-        }
-        if overview.redisError == nil {
-            host.recordUnqueuedEvents(overview.unqueuedCountsByPeer)
         }
     }
 

@@ -75,7 +75,7 @@ struct Keeper {
         )
         let recorder = RequestRecorder(outcomes: node.outcomes, consumer: traffic.recorder.add)
         let broker = EventBroker(
-            directory: node.directory,
+            host: node,
             folder: configuration.node.state,
             queue: stores.redis.map { SharedQueue(in: $0.session) },
             keyring: stores.eventKeyring,

@@ -51,6 +51,18 @@ import Testing
         try expectRoundTrip(of: Member.self, withFetch)
     }
 
+    @Test func `the roster format is stable`() throws {
+        let entries = """
+            "entries": ["b", {"address": "http://b", "changedAt": {"nanoseconds": 7},
+              "crashes": [{"incarnation": 1, "noticedAt": {"nanoseconds": 6}}], "generation": 2, "incarnation": 3,
+              "phase": 3, "revision": 1, "unqueuedEvents": 5, "version": "0.1.0"}]
+            """
+        try expectRoundTrip(of: Roster.self, "{\(entries)}")
+
+        let backlogs = #""backlogs": ["b", {"details": "[]", "revision": 4, "unqueuedEvents": 2}]"#
+        try expectRoundTrip(of: Roster.self, "{\(backlogs), \(entries)}")
+    }
+
     @Test func `the formats of the alarms and the notification log are stable`() throws {
         let subject = #"{"credentialID": "wx1", "name": "crm", "node": "a", "topic": "t"}"#
         let alarm = """
@@ -114,6 +126,7 @@ import Testing
         #"{"status": {}}"#,
         #"{"hasValidKey": {"client": "shop"}}"#,
         #"{"section": {"name": "alarms"}}"#,
+        #"{"discardEvents": {"of": {"app": "hr", "corporation": "ww1", "name": "crm"}}}"#,
         """
         {"catchUp": {"_0": {"author": "ops", "changedAt": 1, "name": {"item": {"_0": {"app": {"_0": "wx1"}}}},
           "version": {"counter": 1000, "id": 7}}}}
@@ -162,6 +175,7 @@ import Testing
         #"{"caughtUp": {"_0": true}}"#,
         #"{"entries": {"_0": ["e30="]}}"#,
         #"{"section": {"_0": "1"}}"#,
+        #"{"discarded": {"_0": 3}}"#,
     ])
     func `the peer response format is stable`(reply: String) throws {
         try expectRoundTrip(of: PeerRequest.Reply.self, reply)

@@ -22,6 +22,50 @@ struct MembershipTests {
         #expect(roster.removed == [])
     }
 
+    /// A roster in which b has stopped with three events.
+    private func rosterWithBacklog(details: String = "[]") -> Roster {
+        var roster = Roster()
+        roster.register(b, as: .stopped, at: .seconds(1))
+        _ = roster.update([b.name: Roster.Backlog(unqueuedEvents: 3, details: details)])
+        return roster
+    }
+
+    @Test func `a backlog survives a copy that has a later run but no backlog`() {
+        var later = Roster()
+        later.register(b, as: .stopped, at: .seconds(1))
+        later.register(b, as: .running, at: .seconds(2))
+        var roster = rosterWithBacklog()
+
+        roster.merge(later)
+
+        #expect(roster.unqueuedEvents(of: b.name) == 3)
+    }
+
+    @Test func `a backlog that was read before another change is not stored`() {
+        var roster = rosterWithBacklog()
+
+        let isStored = roster.update([b.name: Roster.Backlog(unqueuedEvents: 9)])
+
+        #expect(!isStored)
+        #expect(roster.unqueuedEvents(of: b.name) == 3)
+    }
+
+    @Test func `a removed member's backlog does not return with an outdated copy`() {
+        var roster = rosterWithBacklog()
+        _ = roster.remove(b.name, at: .seconds(2))
+        roster.register(b, as: .running, at: .seconds(3))
+
+        roster.merge(rosterWithBacklog())
+
+        #expect(roster.unqueuedEvents(of: b.name) == 0)
+    }
+
+    @Test func `a backlog whose details do not fit keeps its count`() {
+        let roster = rosterWithBacklog(details: String(repeating: "x", count: Roster.maxDetailBytes + 1))
+
+        #expect(roster.memberBacklogs[b.name] == Roster.Backlog(revision: 1, unqueuedEvents: 3))
+    }
+
     @Test func `a full roster forgets its oldest entries`() {
         var roster = Roster()
         for number in 0...Roster.maxEntries {

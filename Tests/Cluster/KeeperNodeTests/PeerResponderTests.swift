@@ -1,4 +1,5 @@
 import Basics
+import KeeperConfiguration
 import KeeperCore
 import Localization
 import TestSupport
@@ -17,7 +18,7 @@ import Testing
         var request: PeerRequest
 
         init(to node: TestNode) {
-            responder = PeerResponder(node: node.service, logger: node.log.logger)
+            responder = PeerResponder(node: node.service, discardEvents: { _ in 3 }, logger: node.log.logger)
             keyring = node.service.keyring.derived(for: "peers default")
             request = PeerRequest(
                 operation: .refresh(RefreshRequest(app: blog, reason: .forced)),
@@ -74,10 +75,21 @@ import Testing
             node.service.outcomes.addFailure(.inDoubt, to: OutcomeSeries(of: .call, by: .client(id: "shop")))
             var sender = Sender(to: node)
             sender.request.operation = .section(name: "outcomes")
-            try await eventually("the section is published") { node.service.statusSection(named: "outcomes") != nil }
+            try await eventually("the section is published") { node.service.sections["outcomes"] != nil }
 
             guard case .section(let json?) = await sender.sendAndDecrypt() else { throw LabError("wrong reply") }
             #expect(try JSON.decode(OutcomeReport.self, from: json.utf8).rows.values.map(\.cause) == [.inDoubt])
+        }
+    }
+
+    @Test(arguments: [(0, true), (20, false)])
+    func `a discard is carried out only while its sender still waits`(age: Int, isDone: Bool) async throws {
+        try await TestCluster.run { cluster in
+            var sender = Sender(to: try await cluster.start(yaml: clusterSection))
+            sender.request.operation = .discardEvents(of: Subscriber.ID(app: blog, name: "crm"))
+            sender.request.time = sender.request.time - Duration.seconds(age)
+
+            #expect(await (sender.sendAndDecrypt() == .discarded(3)) == isDone)
         }
     }
 

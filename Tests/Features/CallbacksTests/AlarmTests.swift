@@ -30,11 +30,7 @@ import Testing
         let own = NodeReport(node: node, queues: [crm: QueueReport(heldCount: 30, unqueuedCount: 2)])
         let other = NodeReport(node: NodeName("b"), queues: [crm: QueueReport(heldCount: 50, unqueuedCount: 10)])
         let redis = SharedQueue.Snapshot(queues: [crm: .init(count: 60, oldest: now)])
-        let overview = InboxOverview(
-            own: own,
-            peers: [PeerReport(inbox: "b", age: .zero, content: other)],
-            redis: redis
-        )
+        let overview = InboxOverview(own: own, peers: [other], redis: redis)
 
         #expect(overview.queue(of: crm).backlog == 72)
         #expect(overview.unqueuedCount == 12)
@@ -54,12 +50,8 @@ import Testing
 
     @Test func `a subscriber is not blamed for the events on a stopped node`() throws {
         let held = QueueReport(heldCount: 5, unqueuedCount: 5, oldest: now - 400)
-        let stopped = PeerReport(
-            inbox: "b",
-            age: .seconds(400),
-            content: NodeReport(node: NodeName("b"), queues: [crm: held])
-        )
-        let overview = InboxOverview(own: NodeReport(node: node), peers: [stopped], redis: SharedQueue.Snapshot())
+        let stopped = InboxRecords.Record(report: NodeReport(node: NodeName("b"), queues: [crm: held]))
+        let overview = InboxOverview(own: NodeReport(node: node), records: [stopped], redis: SharedQueue.Snapshot())
 
         #expect(overview.eventAlarms(in: try Directory(subscribers: "{ id: crm, url: 'http://a' }"), at: now) == [])
     }

@@ -1,76 +1,157 @@
 import Basics
 import FoundationEssentials
 import KeeperConfiguration
-import KeeperCore
 import Storage
+import Synchronization
 import TestSupport
 import Testing
 
 @testable import Callbacks
+@testable import KeeperCore
+@testable import KeeperNode
+@testable import ServerFixtures
 
 @Suite(.throttled) struct BacklogMonitorTests {
-    private static let keyring = Keyring(Secret("secret"))
+    /// The other node's status, as the monitored node sees it.
+    private final class Peer: Sendable {
+        private let status = Mutex<[Member]>([])
+
+        var sections: StatusSections { StatusSections(peers: { self.status.withLock { $0 } }) }
+
+        /// Nil makes the peer disappear.
+        func publish(_ report: NodeReport?) {
+            let sections = StatusSections()
+            sections.set("backlog", json: JSON.encode(report))
+            var member = Member(name: report?.node ?? NodeName("b"), incarnation: 1, address: "")
+            member.sections = sections.summary
+            status.withLock { $0 = report == nil ? [] : [member] }
+        }
+    }
+
     private let prefix = "wxkeeper:{prod}:events:"
+    private let b = NodeName("b")
+    private let peer = Peer()
+    private let host: FakeNode
+
+    init() throws {
+        let directory = try Directory(subscribers: "{ id: crm, url: 'http://a' }")
+        host = FakeNode(directory.configuration, sections: peer.sections)
+        host.with { state in
+            for name in ["a", "b", "c"] {
+                state.roster.register(Member(name: NodeName(name), incarnation: 1, address: ""), as: .lost, at: .origin)
+            }
+        }
+    }
 
     private func makeStore(_ inbox: Inbox, _ queue: SharedQueue) throws -> (EventStore, Relay) {
-        let directory = CurrentDirectory(try Directory(subscribers: "{ id: crm, url: 'http://a' }"))
-        let store = EventStore(inbox: inbox, shared: queue, keyring: Self.keyring, directory: directory)
-        return (store, Relay(store: store, directory: directory))
+        let store = EventStore(inbox: inbox, shared: queue, keyring: Keyring(Secret("s")), directory: host.directory)
+        store.markInUse()
+        return (store, Relay(store: store, directory: host.directory))
     }
 
     private func makeMonitor(_ name: String, _ inbox: Inbox, _ queue: SharedQueue) throws -> BacklogMonitor {
         let (store, relay) = try makeStore(inbox, queue)
-        return BacklogMonitor(
-            report: OwnReport(node: NodeName(name)),
-            store: store,
-            relay: relay,
-            keyring: Self.keyring
-        )
+        return BacklogMonitor(host: host, report: OwnReport(node: NodeName(name)), store: store, relay: relay)
     }
 
-    /// Publishes a report for node b, as if it had stopped two hours ago while holding two events.
-    private func addStoppedNode(to queue: SharedQueue, isQueued: Bool) async throws {
+    /// Returns node b's report, as of two hours ago, when it held two events.
+    private func reportOfTwoEvents(in queue: SharedQueue, isQueued: Bool) async throws -> NodeReport {
         if isQueued {
             try await queue.add(events: [event(1, at: .now - 7300), event(2, at: .now - 7300)])
         }
         let held = QueueReport(heldCount: 2, unqueuedCount: isQueued ? 0 : 2)
-        let report = NodeReport(node: NodeName("b"), queues: [crm: held], updatedAt: .now - 7200)
-        try await queue.replace(.init(inbox: "old", age: .seconds(7200), text: Self.keyring.encryptReport(report)))
+        let loss = try await queue.snapshot().lastLoss
+        // Losses are told apart by the millisecond.
+        try await eventually("the clock has advanced") { Date.now > loss + 0.002 }
+        return NodeReport(node: b, inbox: "old", queues: [crm: held], lastRedisLoss: loss, changedAt: .now - 7200)
     }
 
-    @Test(arguments: ["queue:wx1/crm:ids", "sizes", "reports"])
+    private func addStoppedNode(to queue: SharedQueue, isQueued: Bool) async throws {
+        var records = InboxRecords(host.backlogs)
+        records.recordLastSeen(try await reportOfTwoEvents(in: queue, isQueued: isQueued))
+        try #require(await host.updateBacklogs(records.changes))
+    }
+
+    @Test(arguments: ["queue:wx1/crm:ids", "sizes", "epoch"])
     func `a stopped node's events count as stranded once Redis loses them`(key: String) async throws {
         try await withSharedQueue { queue, server in
             try await withInbox { inbox, _ in
                 let monitor = try makeMonitor("a", inbox, queue)
                 try await addStoppedNode(to: queue, isQueued: true)
                 await monitor.refresh()
-                await monitor.refresh()
                 #expect(monitor.overview.unqueuedCount == 0)
 
                 try await server.run("DEL", prefix + key)
                 await monitor.refresh()
-                await monitor.refresh()
                 #expect(monitor.overview.unqueuedCount == 2)
+                #expect(host.backlogs[b]?.unqueuedEvents == 2)
             }
         }
     }
 
-    @Test(arguments: [Int.max, Int.min])
-    func `impossible counts in a peer's report cannot overflow a sum`(count: Int) async throws {
-        try await withSharedQueue { queue, _ in
+    @Test func `events count as stranded even if no node was running when Redis lost them`() async throws {
+        try await withSharedQueue { queue, server in
             try await withInbox { inbox, _ in
-                let held = QueueReport(heldCount: count, unqueuedCount: count, lostCount: count)
-                for name in ["b", "c"] {
-                    let report = NodeReport(node: NodeName(name), queues: [crm: held], updatedAt: .now)
-                    try await queue.replace(.init(inbox: name, age: .zero, text: Self.keyring.encryptReport(report)))
-                }
-                let monitor = try makeMonitor("a", inbox, queue)
+                try await addStoppedNode(to: queue, isQueued: true)
+                try await server.run("FLUSHDB")
 
+                try await makeMonitor("a", inbox, queue).refresh()
+
+                #expect(host.backlogs[b]?.unqueuedEvents == 2)
+            }
+        }
+    }
+
+    @Test func `a stopped node's events do not count as stranded once they are delivered`() async throws {
+        try await withSharedQueue { queue, server in
+            try await withInbox { inbox, _ in
+                let monitor = try makeMonitor("a", inbox, queue)
+                try await addStoppedNode(to: queue, isQueued: true)
+                try await queue.settle([.delivered(event(1).key)])
                 await monitor.refresh()
 
-                #expect(monitor.overview.peers.count == 2)
-                #expect(monitor.overview.queue(of: crm).lostCount >= 0)
+                try await server.run("FLUSHDB")
+                await monitor.refresh()
+
+                #expect(monitor.overview.unqueuedCount == 1)
+            }
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `the roster gets the last report of a node that disappears`(hasRedis: Bool) async throws {
+        try await withSharedQueue { queue, server in
+            try await withInbox { inbox, _ in
+                let monitor = try makeMonitor("a", inbox, queue)
+                peer.publish(try await reportOfTwoEvents(in: queue, isQueued: false))
+                if !hasRedis {
+                    await server.stop()
+                }
+                await monitor.refresh()
+
+                peer.publish(nil)
+                await monitor.refresh()
+
+                #expect(host.backlogs[b]?.unqueuedEvents == 2)
+            }
+        }
+    }
+
+    @Test func `an idle node's status and record stay the same`() async throws {
+        try await withSharedQueue { queue, _ in
+            try await withInbox { inbox, _ in
+                try await inbox.add(events: [event(1), event(2, for: bot)])
+                let monitor = try makeMonitor("a", inbox, queue)
+                await monitor.refresh(lag: .zero)
+                await monitor.refresh(lag: .zero)
+                let summary = host.sections.summary
+                let backlogs = host.backlogs
+
+                await monitor.refresh(lag: .zero)
+
+                #expect(host.sections.summary == summary)
+                #expect(host.backlogs == backlogs)
+                #expect(backlogs[NodeName("a")]?.unqueuedEvents == 2)
             }
         }
     }
@@ -90,26 +171,6 @@ import Testing
         }
     }
 
-    @Test func `all nodes drop a stopped node's report once its events are delivered`() async throws {
-        try await withSharedQueue { queue, _ in
-            try await withInbox { first, _ in
-                try await withInbox { second, _ in
-                    let monitors = [try makeMonitor("a", first, queue), try makeMonitor("c", second, queue)]
-                    try await addStoppedNode(to: queue, isQueued: true)
-                    for monitor in monitors {
-                        await monitor.refresh()
-                    }
-
-                    try await queue.settle([.delivered(event(1).key), .delivered(event(2).key)])
-                    for monitor in monitors {
-                        await monitor.refresh()
-                        #expect(!monitor.overview.peers.contains { $0.inbox == "old" })
-                    }
-                }
-            }
-        }
-    }
-
     @Test(arguments: [true, false])
     func `a restarted node reports lost events only if its inbox was replaced`(isReadable: Bool) async throws {
         try await withSharedQueue { queue, _ in
@@ -118,35 +179,26 @@ import Testing
                 let monitor = try makeMonitor("b", inbox, queue)
                 try await addStoppedNode(to: queue, isQueued: false)
                 await monitor.refresh()
-                await monitor.refresh()
 
                 let alarms = monitor.overview.eventAlarms(in: try Directory(subscribers: ""), at: .now)
-                #expect(alarms.contains(.inboxReplaced(NodeName("b"), count: 2)) == isReadable)
+                #expect(alarms.contains(.inboxReplaced(b, count: 2)) == isReadable)
             }
         }
     }
 
-    @Test func `nodes with copies of the same inbox still see each other`() async throws {
+    @Test(arguments: [("a", true), ("c", false)])
+    func `of two nodes with copies of one inbox, the last by name picks a new id`(
+        other: String,
+        isLast: Bool
+    ) async throws {
         try await withSharedQueue { queue, _ in
-            try await withInbox { original, folder in
-                try await original.add(events: [])
-                await original.close()
-                try await withInbox { copy, copyFolder in
-                    try FileManager.default.copyItem(
-                        atPath: folder + "/inbox.sqlite",
-                        toPath: copyFolder + "/inbox.sqlite"
-                    )
-                    let first = try makeMonitor("a", Inbox(folder: folder, maxBytes: copy.maxBytes), queue)
-                    let second = try makeMonitor("b", copy, queue)
-                    second.setUpNodes([NodeName("a"), NodeName("b")])
-                    for _ in 1...4 {
-                        await first.refresh()
-                        await second.refresh()
-                    }
+            try await withInbox { inbox, _ in
+                let id = try await inbox.summary().id
+                peer.publish(NodeReport(node: NodeName(other), inbox: id))
 
-                    #expect(first.overview.peers.map(\.content.node) == [NodeName("b")])
-                    #expect(second.overview.peers.map(\.content.node) == [NodeName("a")])
-                }
+                try await makeMonitor("b", inbox, queue).refresh()
+
+                #expect(try await (inbox.summary().id != id) == isLast)
             }
         }
     }
@@ -185,7 +237,8 @@ import Testing
                     async let second = relay.discard(bot)
                     await relay.reconcile(unreadable: [])
 
-                    #expect(try await first + second + queue.discard(bot) == 1)
+                    let counts = await [first, second].compactMap(\.self)
+                    #expect(try await counts.reduce(queue.discard(bot), +) == 1)
                 }
             }
         }

@@ -25,17 +25,24 @@ import Testing
 
     @Test func `a leader that never publishes a report is passed over`() {
         var overview = InboxOverview()
-        #expect(overview.deliveringPeers(leader: leader) == [leader: []])
+        #expect(overview.deliveringPeers(leader: leader, upNodes: [leader]) == [leader: []])
 
         overview.knowsAllPeers = true
-        #expect(overview.deliveringPeers(leader: leader).isEmpty)
+        #expect(overview.deliveringPeers(leader: leader, upNodes: [leader]).isEmpty)
     }
 
     @Test func `a node that is not up is passed over, however recent its report is`() {
         var overview = InboxOverview()
-        overview.peers = nodes.map { PeerReport(inbox: $0.rawValue, age: .zero, content: NodeReport(node: $0)) }
-        overview.upNodes = [leader]
+        overview.peers = nodes.map { NodeReport(node: $0) }
 
-        #expect(overview.deliveringPeers(leader: leader) == [leader: []])
+        #expect(overview.deliveringPeers(leader: leader, upNodes: [leader]) == [leader: []])
+    }
+
+    @Test func `a leader that cannot use the queues is passed over`() {
+        var overview = InboxOverview()
+        overview.knowsAllPeers = true
+        overview.peers = [NodeReport(node: leader, canUseQueues: false)]
+
+        #expect(overview.deliveringPeers(leader: leader, upNodes: [leader]).isEmpty)
     }
 }

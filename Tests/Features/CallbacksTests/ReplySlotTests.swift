@@ -23,8 +23,10 @@ import Testing
             let directory = try Directory(subscribers: "{ id: bot, url: 'http://127.0.0.1:1', replies: true }")
             let app = try #require(directory.app(id: "wx1"))
             let keys = CallbackVerifier(try #require(CallbackKeyPair(of: app)), of: app).keys
+            let host = FakeNode(directory.configuration)
+            host.with { $0.snapshot.node.me.isDraining = true }
             let broker = EventBroker(
-                directory: CurrentDirectory(directory),
+                host: host,
                 folder: sandbox.path,
                 queue: queue,
                 keyring: Keyring(Secret("secret")),
@@ -32,8 +34,7 @@ import Testing
                 recorder: recorder,
                 logger: LogRecorder().logger
             )
-            let role = EventBroker.Role(leader: nil, isDraining: true)
-            async let _: Void = broker.run(role: { role }, on: FakeNode(directory.configuration))
+            async let _: Void = broker.run()
 
             for number in 1...3 {
                 let message = Array("<xml>\(number)</xml>".utf8)

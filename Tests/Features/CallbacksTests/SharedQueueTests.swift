@@ -12,7 +12,7 @@ import Testing
 
 @Suite(.throttled) struct SharedQueueTests {
     private static let keys =
-        ["sizes", "due", "receipts", "reports", "notes", "losses"] + ["", ":ids", ":due"].map { "queue:wx1/crm\($0)" }
+        ["sizes", "due", "receipts", "epoch", "notes", "losses"] + ["", ":ids", ":due"].map { "queue:wx1/crm\($0)" }
     private let prefix = "wxkeeper:{prod}:events:"
 
     /// Offers events until the queue is full, and returns the number accepted.
@@ -210,6 +210,19 @@ import Testing
 
         let allowed = try documentedACL()
         #expect(Set(used).subtracting(allowed) == [])
+    }
+
+    @Test func `a snapshot shows a loss only after Redis has gone back to an older state`() async throws {
+        try await withSharedQueue { queue, server in
+            _ = try await queue.snapshot()
+            try await server.run("ZADD", prefix + "epoch", "1", "start")
+            let before = try await queue.snapshot()
+            #expect(try await !queue.snapshot().hasLost(crm, since: before.lastLoss))
+            #expect(before.lastLoss == Date(unixMilliseconds: 1))
+
+            try await server.run("ZADD", prefix + "epoch", "2", "count")
+            #expect(try await queue.snapshot().hasLost(crm, since: before.lastLoss))
+        }
     }
 
     @Test func `an event stays queued for 14 days`() async throws {

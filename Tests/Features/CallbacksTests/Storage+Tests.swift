@@ -82,6 +82,6 @@ extension SharedQueue {
     }
 
     func snapshot() async throws -> Snapshot {
-        try await exchangeReports(inbox: "test", text: "", at: .now)
+        try await snapshot(at: .now)
     }
 }

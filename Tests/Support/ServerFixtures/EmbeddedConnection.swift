@@ -29,7 +29,7 @@ final class EmbeddedConnection {
         let server = try KeeperServer(
             node: fake,
             traffic: traffic,
-            broker: EventBroker(directory: fake.directory),
+            broker: EventBroker(host: fake),
             recorder: RequestRecorder(outcomes: fake.outcomes, consumer: traffic.recorder.add),
             logger: LogRecorder().logger
         )

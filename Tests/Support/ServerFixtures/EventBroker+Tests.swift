@@ -8,9 +8,9 @@ import TestSupport
 
 extension EventBroker {
     /// Creates a broker with no working storage.
-    convenience init(directory: CurrentDirectory) {
+    convenience init(host: FakeNode) {
         self.init(
-            directory: directory,
+            host: host,
             folder: "/dev/null/state",
             queue: nil,
             keyring: Keyring(Secret("secret")),

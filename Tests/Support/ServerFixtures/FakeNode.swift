@@ -2,7 +2,6 @@ import Alarms
 import Basics
 import FoundationEssentials
 import KeeperConfiguration
-import KeeperNode
 import KeeperRegistry
 import Localization
 import NIOCore
@@ -12,6 +11,7 @@ import Synchronization
 import TestSupport
 
 @testable import KeeperCore
+@testable import KeeperNode
 
 /// A fake leader with a manual clock.
 ///
@@ -33,6 +33,7 @@ final class FakeNode: NodeAPI {
         var forwardedOutcome: StepDownOutcome?
         var history = History()
         var recorded: [HistoryEntry] = []
+        var roster = Roster()
         var addressRejections: [AppID: FetchFailure] = [:]
         /// The event loop that last read `state`, or nil if it was read from another thread.
         var lastReadEventLoop: (any EventLoop)?
@@ -41,9 +42,11 @@ final class FakeNode: NodeAPI {
     let keyring = Keyring(Secret("a cluster secret for tests"))
     let directory: CurrentDirectory
     let measurements = NodeMetrics()
+    let sections: StatusSections
     private let current: Mutex<State>
 
-    init(_ configuration: Configuration) {
+    init(_ configuration: Configuration, sections: StatusSections = StatusSections()) {
+        self.sections = sections
         directory = CurrentDirectory(Directory(configuration))
 
         let me = Member(name: NodeName("a"), incarnation: 1, address: "http://10.0.0.11:2130")
@@ -214,7 +217,11 @@ final class FakeNode: NodeAPI {
         return outcome
     }
 
-    func recordUnqueuedEvents(_ counts: [NodeName: Int]) {}
+    var backlogs: [NodeName: Roster.Backlog] { with { $0.roster.memberBacklogs } }
+
+    func updateBacklogs(_ edited: [NodeName: Roster.Backlog]) async -> Bool { with { $0.roster.update(edited) } }
+
+    func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: Member) async -> Int? { nil }
 
     func removeMember(_ name: NodeName, isForced: Bool, for client: String) throws(RemovalRejection) -> MemberStatus {
         throw .unknown
@@ -229,8 +236,6 @@ final class FakeNode: NodeAPI {
     func alarms(in snapshot: Snapshot) -> AlarmList {
         AlarmList(snapshot.describedAlarms(at: now), on: snapshot.node.me.name)
     }
-
-    func statusSection(named name: String) -> String? { nil }
 
     func sendTestAlarm() async -> Webhook.Delivery? { nil }
 

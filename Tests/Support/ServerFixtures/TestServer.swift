@@ -45,7 +45,7 @@ struct TestServer: Sendable {
         let server = try KeeperServer(
             node: fake,
             traffic: traffic,
-            broker: EventBroker(directory: fake.directory),
+            broker: EventBroker(host: fake),
             recorder: RequestRecorder(outcomes: fake.outcomes, consumer: traffic.recorder.add),
             limits: limits,
             logger: log.logger

@@ -7,12 +7,9 @@ package struct ClusterView: Sendable {
     package let members: [MemberStatus]
     /// The other members that are up.
     package let peers: [MemberStatus]
-    /// The nodes that were removed and have not started since.
-    package let removed: Set<NodeName>
 
-    package init(of me: NodeName, members: [MemberStatus], removed: Set<NodeName> = []) {
+    package init(of me: NodeName, members: [MemberStatus]) {
         self.members = members
-        self.removed = removed
         peers = members.filter { $0.state == .up && $0.name != me }
     }
 

@@ -48,7 +48,7 @@ struct MemberTracker {
         let members = names.sorted().compactMap { name in
             name == me.name ? own : status(of: name, isStoreUnavailable: isStoreUnavailable, at: now)
         }
-        return ClusterView(of: me.name, members: members, removed: roster.removed)
+        return ClusterView(of: me.name, members: members)
     }
 
     /// Returns nil if the node has been removed.
@@ -74,7 +74,7 @@ struct MemberTracker {
             status = MemberStatus(member, state: state)
             status.mayBeRunning = state == .unknown && entry?.phase == .running
             status.hasCrashed = state == .lost && (entry?.phase == .crashed || seen?.hasCrashed == true)
-            status.unqueuedEvents = entry?.unqueuedEvents ?? 0
+            status.unqueuedEvents = roster.unqueuedEvents(of: name)
         }
 
         let recordedAt = entry.map { $0.changedAt - storeOffset }

@@ -26,9 +26,8 @@ package struct Roster: Equatable, Codable, Sendable {
         var changedAt: Instant
         /// Oldest first.
         var crashes: [Crash]
-        /// See `MemberStatus.unqueuedEvents`.
+        /// Written by older versions, which require both keys, and used while the node has no `Backlog`.
         var unqueuedEvents = 0
-        /// Counts the changes to `unqueuedEvents`.
         var revision = 0
 
         /// Decides which of two entries for the same node is newer.
@@ -46,17 +45,41 @@ package struct Roster: Equatable, Codable, Sendable {
         let noticedAt: Instant
     }
 
+    /// The callback events on a node's disk, as last reported.
+    package struct Backlog: Equatable, Codable, Sendable {
+        /// Counts the changes, so that the newer copy wins.
+        package var revision = 0
+        /// See `MemberStatus.unqueuedEvents`.
+        package var unqueuedEvents = 0
+        /// JSON that only the callbacks read, or empty if there is none.
+        package var details = ""
+    }
+
     /// The roster needs a limit, because containers may start with a new name every time.
     static let maxEntries = 128
     private static let maxCrashesPerNode = 20
+    /// `scripts.lua` ignores a roster of more than 512 KB, after escaping and Base64.
+    static let maxDetailBytes = 160_000
 
     package private(set) var entries: [NodeName: Entry] = [:]
+    /// Kept apart from the entries, because a backlog outlasts a run.
+    private var backlogs: [NodeName: Backlog]?
 
     package init() {}
 
     package var removed: Set<NodeName> { Set(entries.filter { $0.value.phase == .removed }.keys) }
 
     package func contains(_ process: Member) -> Bool { entries[process.name]?.incarnation == process.incarnation }
+
+    /// The backlog of each member that has not been removed.
+    package var memberBacklogs: [NodeName: Backlog] {
+        let members = entries.filter { $0.value.phase != .removed }.keys
+        return Dictionary(uniqueKeysWithValues: members.map { ($0, backlogs?[$0] ?? Backlog()) })
+    }
+
+    func unqueuedEvents(of name: NodeName) -> Int {
+        backlogs?[name]?.unqueuedEvents ?? entries[name]?.unqueuedEvents ?? 0
+    }
 
     /// Whether this process is known to have stopped or crashed.
     func hasEnded(_ process: Member) -> Bool { contains(process) && entries[process.name]?.phase.hasEnded == true }
@@ -72,6 +95,9 @@ package struct Roster: Equatable, Codable, Sendable {
     /// Takes the newer entry for each node, and the other copy's entry in a tie.
     package mutating func merge(_ other: Roster) {
         entries.merge(other.entries) { ours, theirs in ours.rank > theirs.rank ? ours : theirs }
+        for (name, theirs) in other.backlogs ?? [:] where theirs.revision >= backlogRevision(of: name) {
+            setBacklog(theirs, of: name)
+        }
         trim()
     }
 
@@ -111,11 +137,15 @@ package struct Roster: Equatable, Codable, Sendable {
         entries[name]?.changedAt = time
     }
 
-    /// Updates the count of an absent member.
-    package mutating func recordUnqueuedEvents(_ count: Int, of name: NodeName) {
-        guard let entry = entries[name], entry.phase != .running, entry.unqueuedEvents != count else { return }
-        entries[name]?.unqueuedEvents = count
-        entries[name]?.revision += 1
+    /// Stores edited `memberBacklogs`, or returns false and stores none if one of them has changed since it was read.
+    package mutating func update(_ edited: [NodeName: Backlog]) -> Bool {
+        guard edited.allSatisfy({ $0.value.revision == backlogRevision(of: $0.key) }) else { return false }
+        for (name, var backlog) in edited {
+            backlog.revision += 1
+            setBacklog(backlog, of: name)
+        }
+        trim()
+        return true
     }
 
     /// Removes a member, or returns false if it is running.
@@ -125,18 +155,36 @@ package struct Roster: Equatable, Codable, Sendable {
         entry.changedAt = max(entry.changedAt, time)
         entry.crashes = []
         entries[name] = entry
+        setBacklog(Backlog(revision: backlogRevision(of: name) + 1), of: name)
         return true
     }
 
-    /// Drops the oldest entries of a full roster.
+    private func backlogRevision(of name: NodeName) -> Int { backlogs?[name]?.revision ?? 0 }
+
+    private mutating func setBacklog(_ backlog: Backlog, of name: NodeName) {
+        guard entries[name] != nil else { return }
+        backlogs = backlogs ?? [:]
+        backlogs?[name] = backlog
+    }
+
+    /// Drops the oldest entries of a full roster, and the largest details, but not their counts.
     ///
     /// Dropping a removal is safe: the entry that it overrode is older still, and is dropped too if it turns up again.
     /// A running node that is dropped registers again.
     private mutating func trim() {
-        guard entries.count > Self.maxEntries else { return }
         let oldestFirst = entries.sorted { ($0.value.changedAt, $0.key) < ($1.value.changedAt, $1.key) }
         for (name, _) in oldestFirst.dropLast(Self.maxEntries) {
             entries[name] = nil
+            backlogs?[name] = nil
+        }
+
+        var room = Self.maxDetailBytes
+        let sizes = (backlogs ?? [:]).map { (bytes: $0.value.details.utf8.count, name: $0.key) }
+        for (bytes, name) in sizes.sorted(by: <) {
+            room -= bytes
+            if room < 0 {
+                backlogs?[name]?.details = ""
+            }
         }
     }
 }

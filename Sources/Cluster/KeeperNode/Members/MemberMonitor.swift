@@ -32,7 +32,6 @@ final class MemberMonitor: Sendable {
     private let alarms = Mutex(MemberAlarms())
     /// The roster that the core has.
     private let published = Mutex<Roster?>(nil)
-    private let unqueuedEvents = Mutex<[NodeName: Int]>([:])
     /// This queue is bounded by the server, which limits the number of concurrent operations.
     private let jobs = AsyncStream<Job>.makeStream()
 
@@ -68,37 +67,37 @@ final class MemberMonitor: Sendable {
         }
     }
 
-    /// Records this node's state and its observations in the store and on disk, or only on disk if the store fails.
+    /// Records this node's state and its observations in the roster.
     func synchronize() async {
-        await enqueue { [self] in
-            if case .failure = await commit(observe) {
-                await commitLocally(observe)
-            }
-        }
+        await enqueue { [self] in await commitOrKeep(observe) }
     }
 
     /// The store's Unix time, or this machine's until the store has responded.
     var storeTime: Instant { clock.now + membership.withLock { $0.storeOffset } }
 
-    /// See `NodeAPI.recordUnqueuedEvents(_:)`.
-    func recordUnqueuedEvents(_ counts: [NodeName: Int]) {
-        let listed = current.roster.entries
-        unqueuedEvents.withLock { known in
-            // Keep an explicit zero for a member that is no longer reported, so that its roster entry is reset.
-            let cleared = known.filter { listed[$0.key] != nil }.mapValues { _ in 0 }
-            known = cleared.merging(counts) { _, count in count }
+    var backlogs: [NodeName: Roster.Backlog] { current.roster.memberBacklogs }
+
+    /// See `NodeAPI.updateBacklogs(_:)`.
+    func update(_ backlogs: [NodeName: Roster.Backlog]) async -> Bool {
+        let isUpdated = await enqueue { [self] in
+            var isUpdated = false
+            await commitOrKeep { membership in
+                isUpdated = membership.roster.update(backlogs)
+                return []
+            }
+            return isUpdated
         }
+        return isUpdated == true
     }
 
     /// See `NodeAPI.removeMember(_:isForced:for:)`.
     func remove(_ name: NodeName, isForced: Bool, for client: String) async throws(RemovalRejection) -> MemberStatus {
         await synchronize()
-        guard var target = table.node.view[name] else { throw .unknown }
+        guard let target = table.node.view[name] else { throw .unknown }
         guard target.state != .up else { throw .running }
-        target.unqueuedEvents = unqueuedEvents.withLock { $0[name] } ?? target.unqueuedEvents
         guard target.unqueuedEvents == 0 || isForced else { throw .holdsEvents(count: target.unqueuedEvents) }
 
-        let result = await enqueue { [self, target] in
+        let result = await enqueue { [self] in
             await commit { membership in
                 let time = clock.now + membership.storeOffset
                 // The roster may still list a lost member as running, in which case it would refuse to remove it.
@@ -131,15 +130,7 @@ final class MemberMonitor: Sendable {
     private func observe(_ membership: inout Membership) -> [HistoryEvent] {
         var node = table.node
         processDetails.fillIn(&node.me)
-        let events = membership.observe(node, at: clock.now)
-
-        // The nodes' counts can differ for a moment, so only one node writes them.
-        if node.isLeader(at: clock.now) {
-            for (name, count) in unqueuedEvents.withLock({ $0 }) {
-                membership.roster.recordUnqueuedEvents(count, of: name)
-            }
-        }
-        return events
+        return membership.observe(node, at: clock.now)
     }
 
     /// Merges the store's copy, applies `change`, and writes the result back if it differs.
@@ -172,7 +163,9 @@ final class MemberMonitor: Sendable {
         }
     }
 
-    private func commitLocally(_ change: Edit) async {
+    /// Like `commit`, but makes the change on this node alone if the store fails.
+    private func commitOrKeep(_ change: Edit) async {
+        guard case .failure = await commit(change) else { return }
         var next = current
         let events = change(&next)
         await adopt(next, recording: events)

@@ -1,6 +1,7 @@
 import Basics
 import CurlClient
 import FoundationEssentials
+import KeeperConfiguration
 import KeeperCore
 import KeeperRegistry
 import Localization
@@ -121,6 +122,13 @@ struct PeerClient: Sendable {
         return hasKey
     }
 
+    /// See `NodeAPI.askToDiscardEvents(of:at:)`.
+    func discardEvents(of subscriber: Subscriber.ID, at node: Member) async -> Int? {
+        let reply = try? await ask(.discardEvents(of: subscriber), of: node, timeout: PeerRequest.discardTimeout)
+        guard case .discarded(let count) = reply else { return nil }
+        return count
+    }
+
     private func ask(
         _ operation: PeerRequest.Operation,
         of node: Member,
@@ -157,7 +165,8 @@ struct PeerClient: Sendable {
                 throw PeerFailure(error)
             }
             switch reply {
-            case .response, .status, .section, .stepDown, .fetchTest, .caughtUp, .entries, .hasValidKey: return reply
+            case .response, .status, .section, .stepDown, .fetchTest, .caughtUp, .entries, .hasValidKey, .discarded:
+                return reply
             case .wrongTime(let correctTime): theirTime = correctTime
             case .wrongRecipient: throw PeerFailure("another process is now using its address")
             }
@@ -191,7 +200,7 @@ struct PeerClient: Sendable {
         switch operation {
         case .refresh(let request): request.reason == .renewal ? renewalTransport : forwardTransport
         case .entries: registryTransport
-        case .status, .section, .stepDown, .testFetches, .catchUp, .hasValidKey: controlTransport
+        case .status, .section, .stepDown, .testFetches, .catchUp, .hasValidKey, .discardEvents: controlTransport
         }
     }
 }

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import KeeperConfiguration
 import KeeperCore
 import KeeperRegistry
 
@@ -28,6 +29,8 @@ struct PeerRequest: Codable {
         case entries(missingFrom: RegistryDigest)
         /// The sender has revoked this client's keys, and asks whether the recipient's file gives it another.
         case hasValidKey(client: String)
+        /// An operator is discarding this subscriber's backlog.
+        case discardEvents(of: Subscriber.ID)
 
         /// Whether the sender only wants information, so that repeating the request is harmless.
         var isQuery: Bool {
@@ -35,7 +38,7 @@ struct PeerRequest: Codable {
             case .status, .section, .catchUp, .entries, .hasValidKey: true
             // A lookup can make the recipient call WeChat, but never in a way that replaces a token.
             case .refresh(let request): request.reason == .lookup
-            case .stepDown, .testFetches: false
+            case .stepDown, .testFetches, .discardEvents: false
             }
         }
 
@@ -44,7 +47,7 @@ struct PeerRequest: Codable {
             switch self {
             case .entries: 64 << 20
             case .section: 16 << 20
-            case .refresh, .status, .stepDown, .testFetches, .catchUp, .hasValidKey: 1 << 20
+            case .refresh, .status, .stepDown, .testFetches, .catchUp, .hasValidKey, .discardEvents: 1 << 20
             }
         }
     }
@@ -60,6 +63,8 @@ struct PeerRequest: Codable {
         case caughtUp(Bool)
         case entries([Data])
         case hasValidKey(Bool)
+        /// How many of the deleted events were not in Redis, or nil if the recipient's disk failed.
+        case discarded(Int?)
         /// The request timestamp is too far from the recipient's clock.
         ///
         /// The sender should retry with `now`.
@@ -69,6 +74,7 @@ struct PeerRequest: Codable {
     }
 
     static let context = "request"
+    static let discardTimeout = Duration.seconds(8)
 
     var operation: Operation
     var recipient: Incarnation

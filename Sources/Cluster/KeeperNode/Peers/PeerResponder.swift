@@ -1,6 +1,6 @@
 import Basics
 import FoundationEssentials
-import KeeperConfiguration
+package import KeeperConfiguration
 import KeeperCore
 import KeeperRegistry
 package import Logging
@@ -11,6 +11,9 @@ import Synchronization
 ///
 /// `PeerRequest` describes how they are protected.
 package final class PeerResponder: Sendable {
+    /// Deletes a subscriber's events from this node's disk, and returns how many were not in Redis, or nil if it fails.
+    package typealias DiscardEvents = @Sendable (Subscriber.ID) async -> Int?
+
     /// The path for every `PeerRequest.Operation`, not only for a refresh.
     package static let path = "/internal/refresh"
     package static let maxRequestBytes = 2048
@@ -19,14 +22,16 @@ package final class PeerResponder: Sendable {
     private static let tolerance = Duration.seconds(60)
 
     private let node: any NodeAPI
+    private let discardEvents: DiscardEvents
     private let isSingleNode: Bool
     private let keyring: Keyring
     private let logger: Logger
     private let clock = PeerClock()
     private let nonces = Mutex(RecentNonces(retention: tolerance * 2))
 
-    package init(node: any NodeAPI, logger: Logger) {
+    package init(node: any NodeAPI, discardEvents: @escaping DiscardEvents, logger: Logger) {
         self.node = node
+        self.discardEvents = discardEvents
         self.logger = logger
         let configuration = node.directory.value.configuration
         isSingleNode = configuration.cluster == nil
@@ -41,12 +46,18 @@ package final class PeerResponder: Sendable {
         guard request.isAddressed(to: node.state.me) else { return encrypt(.wrongRecipient, for: request) }
 
         let now = clock.now
-        let validTimes = (now - Self.tolerance)...(now + Self.tolerance)
+        let validTimes = (now - Self.maxAge(of: request.operation))...(now + Self.tolerance)
         guard validTimes.contains(request.time) else { return encrypt(.wrongTime(now: now), for: request) }
 
         let isNew = nonces.withLock { $0.admit(request.nonce, at: now) }
         guard isNew else { return nil }
         return encrypt(await reply(to: request.operation), for: request)
+    }
+
+    /// A discard that arrives after its sender has given up would delete newer events.
+    private static func maxAge(of operation: PeerRequest.Operation) -> Duration {
+        guard case .discardEvents = operation else { return tolerance }
+        return PeerRequest.discardTimeout
     }
 
     /// Decrypts a request.
@@ -68,7 +79,7 @@ package final class PeerResponder: Sendable {
             let keys = node.directory.value.client(id: client)?.keys ?? []
             return .hasValidKey(keys.contains { $0.works(at: Date.now.unixSeconds) })
         case .section(let name):
-            return .section(node.statusSection(named: name))
+            return .section(node.sections[name])
         case .catchUp(let header, let sender):
             return .caughtUp(await node.catchUp(with: header, from: sender))
         case .entries(let digest):
@@ -78,6 +89,8 @@ package final class PeerResponder: Sendable {
             return .stepDown(await node.stepDown(to: successor, for: author))
         case .testFetches:
             return .fetchTest(await node.testFetches())
+        case .discardEvents(let subscriber):
+            return .discarded(await discardEvents(subscriber))
         }
     }
 

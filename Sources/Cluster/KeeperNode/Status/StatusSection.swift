@@ -1,13 +1,13 @@
 import Basics
-import KeeperCore
+package import KeeperCore
 import Synchronization
 
 /// One part of every node's status: publishes this node's value, and reads the other nodes'.
 ///
 /// A node's value counts for as long as the `ClusterView` has a heartbeat or a response from it.
-final class StatusSection<Value: Equatable & Codable & Sendable>: Sendable {
-    struct Reading {
-        var value: Value
+package final class StatusSection<Value: Equatable & Codable & Sendable>: Sendable {
+    package struct Reading {
+        package var value: Value
         /// False if the node has a newer value that we have yet to fetch.
         let isCurrent: Bool
     }
@@ -19,24 +19,20 @@ final class StatusSection<Value: Equatable & Codable & Sendable>: Sendable {
     }
 
     private let name: String
-    private let own: StatusSections
-    private let table: ReadTable
-    private let client: PeerClient
+    private let sections: StatusSections
     private let published = Mutex<Value?>(nil)
     private let copies = Mutex<[Incarnation: Copy]>([:])
 
-    init(_ name: String, in own: StatusSections, table: ReadTable, client: PeerClient) {
+    package init(_ name: String, in sections: StatusSections) {
         self.name = name
-        self.own = own
-        self.table = table
-        self.client = client
+        self.sections = sections
     }
 
-    func publish(_ value: Value) {
+    package func publish(_ value: Value) {
         published.withLock { published in
             guard value != published else { return }
             published = value
-            own.set(name, json: JSON.encode(value))
+            sections.set(name, json: JSON.encode(value))
         }
     }
 
@@ -51,7 +47,7 @@ final class StatusSection<Value: Equatable & Codable & Sendable>: Sendable {
     }
 
     /// Fetches the large values that have changed, and returns `peers`.
-    func refreshPeers() async -> [NodeName: Reading] {
+    package func refreshPeers() async -> [NodeName: Reading] {
         let announced = announced
         let running = Set(announced.map(\.member.incarnation))
         copies.withLock { $0 = $0.filter { running.contains($0.key) } }
@@ -61,7 +57,7 @@ final class StatusSection<Value: Equatable & Codable & Sendable>: Sendable {
                 group.addTask { [self] in
                     // The response is at least as new as the digest that we have seen.
                     var whole = entry
-                    whole.json = await client.section(name, of: member).map { $0[...] }
+                    whole.json = await sections.fetch(name, member).map { $0[...] }
                     copy(of: whole, from: member)
                 }
             }
@@ -70,11 +66,9 @@ final class StatusSection<Value: Equatable & Codable & Sendable>: Sendable {
     }
 
     private var announced: [(member: Member, entry: StatusSections.Entry)] {
-        let node = table.node
-        let others = node.view.members.filter { $0.name != node.me.name && ($0.hasHeartbeat || $0.isResponding) }
-        return others.compactMap { other in
-            let entries = other.member.sections.lazy.compactMap(StatusSections.Entry.init)
-            return entries.first { $0.name.utf8.elementsEqual(name.utf8) }.map { (other.member, $0) }
+        sections.peers().compactMap { member in
+            let entries = member.sections.lazy.compactMap(StatusSections.Entry.init)
+            return entries.first { $0.name.utf8.elementsEqual(name.utf8) }.map { (member, $0) }
         }
     }
 

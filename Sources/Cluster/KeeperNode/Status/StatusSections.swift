@@ -6,7 +6,7 @@ import Synchronization
 ///
 /// They travel in `Member.sections`, as "NAME DIGEST JSON". A section that does not fit there has no JSON, and the
 /// other nodes fetch it when its digest changes.
-final class StatusSections: Sendable {
+package final class StatusSections: Sendable {
     struct Entry {
         let name: Substring
         let digest: Substring
@@ -25,8 +25,20 @@ final class StatusSections: Sendable {
     /// `scripts.lua` ignores a node whose heartbeat exceeds 8 KB, which is about 6 KB before encryption and Base64.
     static let maxInlineBytes = 4000
 
+    let peers: @Sendable () -> [Member]
+    /// Asks a peer for a section's JSON.
+    let fetch: @Sendable (_ name: String, _ peer: Member) async -> String?
+
     private let texts = Mutex<[String: (header: String, json: String)]>([:])
     private let latestSummary = Mutex<[String]>([])
+
+    init(
+        peers: @escaping @Sendable () -> [Member] = { [] },
+        fetch: @escaping @Sendable (String, Member) async -> String? = { _, _ in nil }
+    ) {
+        self.peers = peers
+        self.fetch = fetch
+    }
 
     /// The value of `Member.sections`.
     var summary: [String] { latestSummary.withLock { $0 } }
@@ -51,5 +63,12 @@ final class StatusSections: Sendable {
             }
             latestSummary.withLock { $0 = summary }
         }
+    }
+}
+
+extension NodeState {
+    /// The other nodes whose statuses are recent enough to count, including those that are shutting down.
+    var reportingPeers: [Member] {
+        view.members.filter { $0.name != me.name && ($0.hasHeartbeat || $0.isResponding) }.map(\.member)
     }
 }

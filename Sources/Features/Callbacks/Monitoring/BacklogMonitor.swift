@@ -2,111 +2,66 @@ import Basics
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import Storage
 import Synchronization
 
-/// Exchanges reports with the other nodes, so that every node sees the whole backlog.
+/// Publishes this node's report, and adds up the whole backlog from the nodes' reports, the roster and Redis.
 final class BacklogMonitor: Sendable {
     private struct State {
         /// The last inbox summary that was read successfully.
-        var summary: Inbox.Summary
+        var summary = Inbox.Summary()
         var overview = InboxOverview()
-        var upNodes: Set<NodeName> = []
+        /// The peers' latest reports, and those of vanished peers until the roster has them.
+        var lastSeen: [NodeReport] = []
+        var lastRedisLoss = Date(unixMilliseconds: 0)
+        var firstRefreshAt: ContinuousClock.Instant?
         var hasPurged = false
         var expiryClock = ExpiryClock()
     }
 
-    let report: OwnReport
-    let peerReports: PeerReports
-    let store: EventStore
-    let relay: Relay
-    private let keyring: Keyring
-    private let state: Mutex<State>
+    private let host: any NodeAPI
+    private let report: OwnReport
+    private let store: EventStore
+    private let relay: Relay
+    private let section: StatusSection<NodeReport>
+    private let state = Mutex(State())
 
-    init(report: OwnReport, store: EventStore, relay: Relay, keyring: Keyring) {
+    init(host: any NodeAPI, report: OwnReport, store: EventStore, relay: Relay) {
+        self.host = host
         self.report = report
         self.store = store
         self.relay = relay
-        self.keyring = keyring
-        peerReports = PeerReports(store: store, keyring: keyring)
-        state = Mutex(State(summary: Inbox.Summary(id: report.value.node.rawValue)))
+        section = StatusSection("backlog", in: host.sections)
     }
 
     /// The overview as of the last `refresh`.
     var overview: InboxOverview { state.withLock { $0.overview } }
 
-    /// Sets `InboxOverview.upNodes` for the next `refresh`.
-    func setUpNodes(_ nodes: Set<NodeName>) {
-        state.withLock { $0.upNodes = nodes }
-    }
-
-    /// Drops expired events, publishes this node's report and reads the other nodes' reports.
-    func refresh() async {
-        report.expireUnreachable()
-        await purgeIfSuspended()
-        await exchangeReports()
-        if await processDiscardRequests() {
-            await exchangeReports()
-        }
-    }
-
-    /// Deletes the last reports of removed members, so that their events no longer count as waiting.
-    func deleteReports(of removed: Set<NodeName>) async {
-        for peer in overview.peers where removed.contains(peer.content.node) {
-            await peerReports.delete(peer)
-        }
-    }
-
-    /// Deletes the queues once per suspension, to free Redis memory for tokens.
-    private func purgeIfSuspended() async {
-        guard let shared = store.shared, shared.budget.isSuspended else {
-            return state.withLock { $0.hasPurged = false }
-        }
-        if !state.withLock({ $0.hasPurged }), (try? await shared.purge()) != nil {
-            state.withLock { $0.hasPurged = true }
-        }
-    }
-
-    func exchangeReports() async {
-        let time = state.withLock { $0.expiryClock.time(given: .now, at: .now) }
-        await readInbox(at: time)
-        let diskError = store.diskError
-        let own = report.value
-        let (summary, upNodes) = state.withLock { ($0.summary, $0.upNodes) }
-
-        var overview = InboxOverview(own: own, redis: nil)
-        if let shared = store.shared {
-            do {
-                let snapshot = try await shared.exchangeReports(
-                    inbox: summary.id,
-                    text: keyring.encryptReport(own.truncated),
-                    at: min(time, earliestExpiryOnRunningPeers)
-                )
-                let published = PeerReport(inbox: summary.id, age: .zero, content: own)
-                let peers = await peerReports.read(snapshot, besides: published, upNodes: upNodes)
-                overview = InboxOverview(own: own, peers: peers, redis: snapshot)
-                overview.knowsAllPeers = peerReports.timeSinceFirstReading > PeerReport.staleAfter
-                overview.redis = InboxOverview.Usage(bytes: snapshot.bytes, maxBytes: shared.budget.eventBytes)
-                try? await store.inbox.retryNow(Self.emptiedQueues(of: own, in: snapshot))
-            } catch {
-                overview.redisError = error
-            }
-            store.setRedisReachable(overview.redisError == nil)
-        }
-        overview.disk = InboxOverview.Usage(bytes: summary.bytes, maxBytes: store.inbox.maxBytes)
-        overview.upNodes = upNodes
-        overview.diskError = diskError
-        overview.damagedAt = summary.damagedAt
-        state.withLock { $0.overview = overview }
-    }
-
-    /// The moment just before the oldest event that another running node holds would expire.
+    /// Drops expired events, and updates the overview, this node's status and the roster.
     ///
-    /// Dropping that event from Redis would only make its node offer it again.
-    private var earliestExpiryOnRunningPeers: Date {
-        let queues = overview.peers.filter { !$0.isStale }.flatMap(\.content.queues.values)
-        guard let oldest = queues.compactMap(\.oldest).min() else { return .distantFuture }
-        return oldest + StoredEvent.maxAge.inSeconds - 1
+    /// - Parameter lag: How far this node's record in the roster may be behind.
+    /// - Returns: False if another node changed the roster first, in which case the next call tries again.
+    @discardableResult
+    func refresh(lag: Duration = InboxRecords.maxLag) async -> Bool {
+        let time = state.withLock { $0.expiryClock.time(given: .now, at: .now) }
+        report.expireUnreachable()
+        await readInbox(at: time)
+
+        var overview = InboxOverview(own: report.value, redis: nil)
+        var isSaved = true
+        if let shared = store.shared {
+            (overview, isSaved) = await readCluster(through: shared, lag: lag, expiringAt: time)
+        }
+        overview.diskError = store.diskError
+        state.withLock { state in
+            overview.disk = InboxOverview.Usage(bytes: state.summary.bytes, maxBytes: store.inbox.maxBytes)
+            overview.damagedAt = state.summary.damagedAt
+            state.firstRefreshAt = state.firstRefreshAt ?? .now
+            overview.knowsAllPeers = state.firstRefreshAt.map { .now > $0 + Schedule.missingAfter } == true
+            state.overview = overview
+        }
+        return isSaved
     }
 
     /// Updates this node's report from the inbox.
@@ -121,16 +76,82 @@ final class BacklogMonitor: Sendable {
 
         // If Redis is rejecting the script, report that error rather than full queues.
         let fullQueues = store.shared?.recentRejection == nil ? relay.fullQueues : []
-        let queues = state.withLock { $0.summary.queues }
-        report.update { $0.update(from: queues, fullQueues: fullQueues, at: .now) }
+        let (summary, loss) = state.withLock { ($0.summary, $0.lastRedisLoss) }
+        report.update { $0.update(from: summary, fullQueues: fullQueues, redisLoss: loss, at: .now) }
     }
 
-    /// Returns the queues that have offered rows on this node but no longer exist in Redis.
+    private func readCluster(
+        through shared: SharedQueue,
+        lag: Duration,
+        expiringAt time: Date
+    ) async -> (overview: InboxOverview, isSaved: Bool) {
+        let own = report.value
+        let peers = await section.refreshPeers().values.map(\.value)
+        await renewInboxID(of: own, ifSharedWith: peers)
+
+        var records = InboxRecords(host.backlogs)
+        let vanished = state.withLock { $0.lastSeen }.filter { !peers.contains(where: $0.isOfSameInbox) }
+        for report in vanished {
+            records.recordLastSeen(report)
+        }
+
+        var overview = InboxOverview(own: own, redis: nil)
+        do {
+            let snapshot = try await readRedis(shared, expiringAt: min(time, Self.earliestExpiry(on: peers)))
+            records.recordOwn(own.truncated, lag: lag, at: .now)
+            records.update(running: peers + [own], redis: snapshot, at: host.timesOfDay.redis ?? .now)
+            overview = InboxOverview(own: own, peers: peers, records: records.records, redis: snapshot)
+            overview.redis = InboxOverview.Usage(bytes: snapshot.bytes, maxBytes: shared.budget.eventBytes)
+        } catch {
+            overview.redisError = error
+        }
+        store.setRedisReachable(overview.redisError == nil)
+        report.update { $0.canUseQueues = overview.redisError == nil }
+        section.publish(report.value.truncated)
+
+        let changes = records.changes
+        let isSaved = changes.isEmpty ? true : await host.updateBacklogs(changes)
+        state.withLock { $0.lastSeen = isSaved ? peers : peers + vanished }
+        return (overview, isSaved)
+    }
+
+    /// Takes a snapshot, and schedules a check of the offered rows that it shows to be delivered or lost.
+    private func readRedis(
+        _ shared: SharedQueue,
+        expiringAt time: Date
+    ) async throws(StoreError) -> SharedQueue.Snapshot {
+        await purgeIfSuspended(shared)
+        let snapshot = try await shared.snapshot(at: time)
+
+        let own = report.value
+        let offered = own.queues.filter { $0.value.offeredCount > 0 }.keys
+        let gone = offered.filter {
+            snapshot.queue(of: $0)?.count == 0 || snapshot.hasLost($0, since: own.lastRedisLoss)
+        }
+        try? await store.inbox.retryNow(gone)
+        state.withLock { $0.lastRedisLoss = snapshot.lastLoss }
+        return snapshot
+    }
+
+    /// Deletes the queues once per suspension, to free Redis memory for tokens.
+    private func purgeIfSuspended(_ shared: SharedQueue) async {
+        guard shared.budget.isSuspended else { return state.withLock { $0.hasPurged = false } }
+        if !state.withLock({ $0.hasPurged }), (try? await shared.purge()) != nil {
+            state.withLock { $0.hasPurged = true }
+        }
+    }
+
+    /// Nodes cloned from one state directory would pass for one renamed node, so the last by name picks a new id.
+    private func renewInboxID(of own: NodeReport, ifSharedWith peers: [NodeReport]) async {
+        guard own.inbox != nil, peers.contains(where: { $0.inbox == own.inbox && $0.node < own.node }) else { return }
+        try? await store.inbox.renewID()
+    }
+
+    /// The moment just before the oldest event that another running node holds would expire.
     ///
-    /// Their events were either delivered or lost.
-    private static func emptiedQueues(of own: NodeReport, in snapshot: SharedQueue.Snapshot) -> [Subscriber.ID] {
-        guard snapshot.queues.count < SharedQueue.Snapshot.maxQueues else { return [] }
-        let offered = own.queues.filter { $0.value.heldCount > $0.value.unqueuedCount }
-        return offered.keys.filter { snapshot.queues[$0] == nil }
+    /// Dropping that event from Redis would only make its node offer it again.
+    private static func earliestExpiry(on peers: [NodeReport]) -> Date {
+        guard let oldest = peers.flatMap(\.queues.values).compactMap(\.oldest).min() else { return .distantFuture }
+        return oldest + StoredEvent.maxAge.inSeconds - 1
     }
 }

@@ -13,23 +13,22 @@ import Threads
 struct InboxHealth: Sendable {
     private static let period = Duration.seconds(1)
 
-    let node: NodeName
+    let host: any NodeAPI
     let store: EventStore
     let monitor: BacklogMonitor
     let keyUses: KeyUses
-    let directory: CurrentDirectory
     let logger: Logger
 
     /// Tests the disk every second while it is in doubt, and once up front so that no push has to find the fault.
-    func monitorDisk(on host: any NodeAPI) async {
+    func monitorDisk() async {
         var hasTested = false
         let throttled = ThrottledLogger(logger)
         repeat {
             // Deliveries and the relay only retry after an error, so this is where theirs are reported.
             if let error = store.inbox.takeLastError() {
-                throttled.log(.inboxUnavailable(because: error), about: node.rawValue)
+                throttled.log(.inboxUnavailable(because: error), about: host.state.me.name.rawValue)
             }
-            if directory.value.subscribers.isEmpty {
+            if host.directory.value.subscribers.isEmpty {
                 hasTested = false
                 store.setDiskError(nil)
                 host.recordDiskCheck(isWritable: true)
@@ -45,15 +44,16 @@ struct InboxHealth: Sendable {
     }
 
     /// Updates the alarms every second until the task is cancelled.
-    func monitorAlarms(on host: any NodeAPI) async {
+    func monitorAlarms() async {
         while await Task.pause(for: Self.period) {
-            postAlarms(on: host)
+            postAlarms()
         }
     }
 
-    private func postAlarms(on host: any NodeAPI) {
+    private func postAlarms() {
         let overview = monitor.overview
-        let directory = directory.value
+        let node = host.state.me.name
+        let directory = host.directory.value
         let times = host.timesOfDay
 
         var own = overview.diskAlarms(on: node, at: .now)

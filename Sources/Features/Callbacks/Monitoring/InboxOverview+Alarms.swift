@@ -42,8 +42,8 @@ extension InboxOverview {
     /// Returns the alarms for replaced inboxes and configured subscribers, most serious first.
     func eventAlarms(in directory: Directory, at now: Date) -> [Alarm] {
         var alarms: [Alarm] = []
-        for peer in peers where peer.isReplaced && peer.content.unqueuedCount > 0 {
-            alarms.append(.inboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
+        for report in replaced.sorted(by: { $0.node < $1.node }) where report.unqueuedCount > 0 {
+            alarms.append(.inboxReplaced(report.node, count: report.unqueuedCount))
         }
         for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
             guard let subscriber = directory.subscriber(id) else { continue }

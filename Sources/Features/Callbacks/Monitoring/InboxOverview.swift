@@ -41,9 +41,10 @@ package struct InboxOverview: Sendable {
 
     /// When this node last found its inbox damaged or replaced.
     var damagedAt: Date?
-    var peers: [PeerReport] = []
-    /// The members that are up in the node's view of the cluster.
-    var upNodes: Set<NodeName> = []
+    /// The reports of the other running nodes.
+    var peers: [NodeReport] = []
+    /// The last reports of the inboxes that their nodes have abandoned.
+    private(set) var replaced: [NodeReport] = []
     /// Whether this node has been reading reports long enough to have seen every active peer.
     var knowsAllPeers = false
 
@@ -51,45 +52,39 @@ package struct InboxOverview: Sendable {
 
     /// Combines the nodes' reports with the state of the Redis queues.
     ///
-    /// - Parameter redis: Nil on a single node or if Redis is unavailable.
-    init(own: NodeReport, peers: [PeerReport] = [], redis: SharedQueue.Snapshot?) {
+    /// - Parameters:
+    ///   - records: They stand in for the inboxes that no running node reports.
+    ///   - redis: Nil on a single node or if Redis is unavailable.
+    init(own: NodeReport, peers: [NodeReport] = [], records: [InboxRecords.Record] = [], redis: SharedQueue.Snapshot?) {
+        let running = [own] + peers
+        let absent = records.filter { !running.contains(where: $0.report.isOfSameInbox) }
+        let stopped = absent.filter { !$0.isReplaced }.map(\.report)
         self.peers = peers
+        replaced = absent.filter(\.isReplaced).map(\.report)
+
         for (subscriber, queue) in redis?.queues ?? [:] {
             queues[subscriber] = Queue(backlog: queue.count, oldest: queue.oldest)
         }
-        for report in [own] + peers.filter({ !$0.isReplaced }).map(\.content) {
-            for (subscriber, queue) in report.queues {
-                let diskOnly = redis == nil ? queue.heldCount : queue.unqueuedCount
-                queues[subscriber, default: Queue()].add(queue, diskOnly: diskOnly)
-                unqueuedCount += diskOnly
-            }
+        for (subscriber, queue) in (running + stopped).flatMap(\.queues) {
+            let diskOnly = redis == nil ? queue.heldCount : queue.unqueuedCount
+            queues[subscriber, default: Queue()].add(queue, diskOnly: diskOnly)
+            unqueuedCount += diskOnly
         }
-        for peer in peers where peer.isStale && !peer.isReplaced {
-            for (subscriber, queue) in peer.content.queues {
-                queues[subscriber]?.strandedCount += queue.unqueuedCount
-            }
+        for (subscriber, queue) in stopped.flatMap(\.queues) {
+            queues[subscriber]?.strandedCount += queue.unqueuedCount
         }
-    }
-
-    /// The number of events that exist only on each other node's disk.
-    var unqueuedCountsByPeer: [NodeName: Int] {
-        var counts: [NodeName: Int] = [:]
-        for report in peers.map(\.content) where report.lostAt == nil {
-            counts[report.node, default: 0] += report.unqueuedCount
-        }
-        return counts
     }
 
     /// Returns the peers for `DeliveryDuty.candidates`.
     ///
-    /// Being up is not enough. A node that publishes no reports has no subscribers, or cannot use the queues.
-    func deliveringPeers(leader: NodeName?) -> [NodeName: Set<Subscriber.ID>] {
+    /// Being up is not enough. A node that publishes no report has no subscribers.
+    func deliveringPeers(leader: NodeName?, upNodes: Set<NodeName>) -> [NodeName: Set<Subscriber.ID>] {
         var candidates: [NodeName: Set<Subscriber.ID>] = [:]
         if let leader, !knowsAllPeers {
             candidates[leader] = []
         }
-        for peer in peers where upNodes.contains(peer.content.node) && !peer.isStale {
-            candidates[peer.content.node] = peer.content.unreachable
+        for peer in peers where upNodes.contains(peer.node) && peer.canUseQueues {
+            candidates[peer.node] = peer.unreachable
         }
         return candidates
     }

@@ -25,6 +25,9 @@ struct QueueReport: Codable, Equatable, Sendable {
     /// The most recent delivery failure since the node started.
     var lastFailure: DatedFailure?
 
+    /// The number of rows that the node believes to be in Redis.
+    var offeredCount: Int { heldCount - unqueuedCount }
+
     fileprivate var lastFailureAt: Date { lastFailure?.at ?? .distantPast }
 }
 
@@ -34,34 +37,56 @@ package struct DatedFailure: Codable, Equatable, Sendable {
     package let at: Date
 }
 
-/// The inbox status that each node publishes to Redis every second.
+/// The callbacks' section of a node's status.
+///
+/// It has no timestamp that ticks, so an idle node's section stays the same.
+///
+/// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
 struct NodeReport: Codable, Equatable, Sendable {
     /// The maximum number of queues in a published report (see `truncated`).
     static let maxPublishedQueues = 256
 
     let node: NodeName
+    /// The id of the node's inbox, or nil until it has been able to read it.
+    var inbox: String?
     var queues: [Subscriber.ID: QueueReport] = [:]
+    /// The `lastLoss` of the latest snapshot after which the node has checked its offered rows.
+    var lastRedisLoss = Date(unixMilliseconds: 0)
+    /// When the inbox, its counts or `lastRedisLoss` last changed, by the node's clock.
+    var changedAt = Date(unixMilliseconds: 0)
+
+    /// False while the node cannot read the queues in Redis.
+    var canUseQueues = true
     /// The subscribers that this node cannot reach, and leaves to other nodes.
     var unreachable: Set<Subscriber.ID> = []
-    /// The backlogs that this node asks every node to delete.
-    var discardRequests: [UInt64: Subscriber.ID] = [:]
-    /// The number of unqueued events deleted for each completed discard request.
-    var discarded: [UInt64: Int] = [:]
-    /// When the report was updated, according to the node's clock.
-    var updatedAt = Date(unixMilliseconds: 0)
-    /// When another node noticed that this inbox had been replaced while it still held unqueued events.
-    var lostAt: Date?
-    /// Nil in older versions.
-    var keyUses: [KeyUses.Use]?
+    var keyUses: [KeyUses.Use] = []
 
     var unqueuedCount: Int { queues.values.map(\.unqueuedCount).reduce(0, +) }
 
+    /// The part of the report that stays true after the node has stopped.
+    var durablePart: NodeReport {
+        let used = queues.filter { $0.value.heldCount > 0 || $0.value.lostCount > 0 }
+        let counts = used.mapValues { queue in
+            var queue = queue
+            queue.isFull = false
+            queue.lastFailure = nil
+            return queue
+        }
+        return NodeReport(node: node, inbox: inbox, queues: counts, lastRedisLoss: lastRedisLoss, changedAt: changedAt)
+    }
+
+    func isOfSameInbox(as other: NodeReport) -> Bool { node == other.node && inbox == other.inbox }
+
     /// Updates the counts from the inbox, keeping the delivery failures for `StoredEvent.maxAge`.
-    mutating func update(from stored: [Subscriber.ID: QueueReport], fullQueues: Set<Subscriber.ID>, at now: Date) {
-        let previous = queues
-        queues = stored
-        updatedAt = now
-        for (subscriber, queue) in previous where queue.lastFailureAt > now - StoredEvent.maxAge.inSeconds {
+    mutating func update(from summary: Inbox.Summary, fullQueues: Set<Subscriber.ID>, redisLoss: Date, at now: Date) {
+        let previous = self
+        inbox = summary.id
+        queues = summary.queues
+        lastRedisLoss = redisLoss
+        if durablePart != previous.durablePart {
+            changedAt = now
+        }
+        for (subscriber, queue) in previous.queues where queue.lastFailureAt > now - StoredEvent.maxAge.inSeconds {
             queues[subscriber, default: QueueReport()].lastFailure = queue.lastFailure
         }
         for subscriber in fullQueues {
@@ -71,81 +96,17 @@ struct NodeReport: Codable, Equatable, Sendable {
 
     /// The report, limited to `maxPublishedQueues`.
     ///
-    /// Queues with unqueued or lost events take priority, followed by queues with recent failures.
+    /// Queues with unqueued or lost events take priority, followed by those with offered events or recent failures.
     var truncated: NodeReport {
-        func rank(_ queue: QueueReport) -> (Int, Date) {
-            (queue.unqueuedCount + queue.lostCount, queue.lastFailureAt)
+        func rank(_ queue: QueueReport) -> (Int, Int, Date) {
+            (queue.unqueuedCount + queue.lostCount, queue.heldCount, queue.lastFailureAt)
         }
-        let ranked = queues.sorted { rank($0.value) > rank($1.value) }
+        // The names break ties, so that the same queues always give the same report.
+        let ranked = queues.sorted { $0.key.description < $1.key.description }.sorted { rank($0.1) > rank($1.1) }
         var report = self
         report.queues = Dictionary(
             uniqueKeysWithValues: ranked.prefix(Self.maxPublishedQueues).map { ($0.key, $0.value) }
         )
         return report
-    }
-
-    /// The report with every count limited to `0...QueueReport.maxCount`.
-    ///
-    /// The counts of all nodes are added up, which must not overflow.
-    var clamped: NodeReport {
-        func clamp(_ count: Int) -> Int { min(max(0, count), QueueReport.maxCount) }
-
-        var report = self
-        report.discarded = discarded.mapValues(clamp)
-        report.queues = queues.mapValues { original in
-            var queue = original
-            queue.heldCount = clamp(original.heldCount)
-            queue.unqueuedCount = clamp(original.unqueuedCount)
-            queue.lostCount = clamp(original.lostCount)
-            return queue
-        }
-        return report
-    }
-}
-
-/// Another node's latest report.
-struct PeerReport: Sendable {
-    static let staleAfter = Duration.seconds(5)
-
-    let inbox: String
-    /// The report's age, according to Redis's clock.
-    var age: Duration
-    var content: NodeReport
-    /// Whether the node restarted with a different inbox, abandoning the events in this one.
-    var isReplaced = false
-
-    /// Whether the report is no longer being updated.
-    ///
-    /// Its node may still be up, for example with another inbox.
-    var isStale: Bool { age >= Self.staleAfter }
-
-    /// Whether the node was able to read its inbox.
-    ///
-    /// If not, it publishes under its own name instead of the inbox id.
-    var hasInbox: Bool { inbox != content.node.rawValue }
-
-    /// Whether the report can be deleted.
-    ///
-    /// A stopped node's report is kept while it has an active loss alarm or may still have undelivered events.
-    func isObsolete(given queues: [Subscriber.ID: SharedQueue.Snapshot.Queue], at now: Date) -> Bool {
-        if let lostAt = content.lostAt {
-            return now > lostAt + InboxOverview.lossAlarmDuration.inSeconds
-        }
-        let hasEventsInRedis = content.queues.contains { subscriber, report in
-            guard let queue = queues[subscriber] else { return false }
-            return report.heldCount > 0 && queue.oldest <= content.updatedAt
-        }
-        let hasEvents = content.unqueuedCount > 0 || hasEventsInRedis
-        return age > (hasEvents ? StoredEvent.maxAge : InboxOverview.lossAlarmDuration)
-    }
-
-    /// Returns a copy of the report that counts the events in these lost Redis queues as unqueued.
-    func afterLosing(_ queues: [Subscriber.ID: SharedQueue.Snapshot.Queue]) -> PeerReport {
-        var peer = self
-        for (subscriber, queue) in content.queues {
-            let lostCount = queues[subscriber]?.count ?? 0
-            peer.content.queues[subscriber]?.unqueuedCount = min(queue.unqueuedCount + lostCount, queue.heldCount)
-        }
-        return peer
     }
 }

@@ -30,7 +30,7 @@ struct Inbox: Sendable {
 
     struct Summary: Sendable {
         /// Identifies the file independently of the node's name.
-        var id: String
+        var id: String?
         /// An estimate of the space that rows and receipts take.
         var bytes = 0
         var queues: [Subscriber.ID: QueueReport] = [:]
@@ -431,7 +431,7 @@ struct Inbox: Sendable {
     func summary() async throws(StoreError) -> Summary {
         try await database.read { db in
             try Self.checkCounts(in: db)
-            var summary = Summary(id: try String.fetchOne(db, sql: "SELECT id FROM identity") ?? "")
+            var summary = Summary(id: try String.fetchOne(db, sql: "SELECT id FROM identity"))
             summary.bytes = try Self.byteCount(of: db)
             summary.damagedAt = database.damagedAt
 

@@ -15,7 +15,6 @@ package struct EventNote: Codable, Sendable {
 /// Derives event ids and encrypts events, so that access to the disk or Redis is not enough to read or forge them.
 extension Keyring {
     static let noteContext = "note"
-    static let reportContext = "report"
 
     /// Encrypts a push for storage.
     func encrypt(_ push: IncomingPush, receivedAt time: Date) -> Arrival {
@@ -57,15 +56,6 @@ extension Keyring {
 
     func decryptNote(_ text: String) -> EventNote? {
         decryptJSON(text, context: Self.noteContext)
-    }
-
-    func encryptReport(_ report: NodeReport) -> String {
-        encryptJSON(report, context: Self.reportContext)
-    }
-
-    func decryptReport(_ text: String) -> NodeReport? {
-        let report: NodeReport? = decryptJSON(text, context: Self.reportContext)
-        return report?.clamped
     }
 
     private static func context(of event: StoredEvent) -> String {

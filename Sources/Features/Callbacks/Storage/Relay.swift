@@ -43,10 +43,11 @@ final class Relay: Sendable {
     }
 
     /// Like `Inbox.discard`, but never during a check or another discard, which would falsify the count.
-    func discard(_ subscriber: Subscriber.ID) async throws -> Int {
-        let count = try await withLock { try await store.inbox.discard(subscriber) }
-        guard let count else { throw StoreError.timedOut }
-        return count
+    ///
+    /// Returns nil if it fails.
+    func discard(_ subscriber: Subscriber.ID) async -> Int? {
+        guard store.isInUse else { return 0 }
+        return try? await withLock { try await store.inbox.discard(subscriber) }
     }
 
     /// Returns nil if the lock does not become free in time.

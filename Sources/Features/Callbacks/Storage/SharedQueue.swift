@@ -24,18 +24,11 @@ package final class SharedQueue: Sendable {
         case missing
     }
 
-    /// The state of all queues, and the latest report of each node.
+    /// The state of all queues.
     struct Snapshot {
         struct Queue {
             let count: Int
             let oldest: Date
-        }
-
-        struct Report {
-            let inbox: String
-            /// The report's age, according to Redis's clock.
-            let age: Duration
-            let text: String
         }
 
         static let maxQueues = 500
@@ -44,10 +37,23 @@ package final class SharedQueue: Sendable {
         var bytes = 0
         /// The largest queues, up to `maxQueues`.
         var queues: [Subscriber.ID: Queue] = [:]
-        /// The reports from before this exchange, including the caller's previous report.
-        var reports: [Report] = []
         /// When each queue was last deleted because its keys were inconsistent, by Redis's clock.
         var losses: [Subscriber.ID: Date] = [:]
+        /// When Redis was last found empty or rolled back, by its own clock.
+        var epochStart = Date(unixMilliseconds: 0)
+
+        var lastLoss: Date { losses.values.reduce(epochStart, max) }
+
+        /// Whether Redis may have lost a subscriber's events after `time`, which is an earlier snapshot's `lastLoss`.
+        func hasLost(_ subscriber: Subscriber.ID, since time: Date) -> Bool {
+            max(epochStart, losses[subscriber] ?? epochStart) > time
+        }
+
+        /// A subscriber's queue, or nil if it is not among the largest, and so unknown.
+        func queue(of subscriber: Subscriber.ID) -> Queue? {
+            let empty = Queue(count: 0, oldest: .distantFuture)
+            return queues[subscriber] ?? (queues.count < Self.maxQueues ? empty : nil)
+        }
     }
 
     private static let script = LuaScript(PackageResources.queue_lua)
@@ -63,6 +69,8 @@ package final class SharedQueue: Sendable {
     private let prefix: String
     private let currentBudget: @Sendable () -> RedisBudget
     private let lastRejection = Mutex<(error: StoreError, at: ContinuousClock.Instant)?>(nil)
+    /// How many snapshots Redis had counted at our last one.
+    private let snapshotCount = Atomic(0)
 
     /// Creates a queue that is usable until `session` closes.
     package convenience init(in session: RedisSession) {
@@ -89,7 +97,7 @@ package final class SharedQueue: Sendable {
         do {
             _ = try await queue.offer([event], note: "check", subscriberCount: 1)
             _ = try await queue.claim(Claim(limit: 1), from: subscriber)
-            _ = try await queue.exchangeReports(inbox: "check", text: "", at: .now)
+            _ = try await queue.snapshot(at: .now)
             try await queue.settle([.delivered(event.key)])
         } catch {
             failure = error
@@ -219,12 +227,17 @@ package final class SharedQueue: Sendable {
         try await run("purge")
     }
 
-    /// Publishes this node's report, drops expired events, and reads the state of the cluster.
+    /// Drops expired events, and reads the state of the queues.
     ///
     /// An event must have expired both at `time` and by Redis's clock, because either may be wrong.
-    func exchangeReports(inbox: String, text: String, at time: Date) async throws(StoreError) -> Snapshot {
-        let reply = try await run("exchangeReports", [inbox, text, "\(time.unixMilliseconds)"])
-        var snapshot = Snapshot(bytes: reply[0].number)
+    func snapshot(at time: Date) async throws(StoreError) -> Snapshot {
+        let reply = try await run(
+            "snapshot",
+            ["\(snapshotCount.load(ordering: .relaxed))", "\(time.unixMilliseconds)"]
+        )
+        snapshotCount.store(reply[4].number, ordering: .relaxed)
+
+        var snapshot = Snapshot(bytes: reply[0].number, epochStart: Date(unixMilliseconds: reply[3].number))
         for row in reply[1].elements {
             guard let subscriber = Subscriber.ID(queueName: row[0].text) else { continue }
             snapshot.queues[subscriber] = Snapshot.Queue(
@@ -232,20 +245,11 @@ package final class SharedQueue: Sendable {
                 oldest: Date(unixMilliseconds: row[2].number)
             )
         }
-        snapshot.reports = reply[2].elements.map { row in
-            Snapshot.Report(inbox: row[0].text, age: .milliseconds(row[1].number), text: row[2].text)
-        }
-        for row in reply[3].elements {
+        for row in reply[2].elements {
             guard let subscriber = Subscriber.ID(queueName: row[0].text) else { continue }
             snapshot.losses[subscriber] = Date(unixMilliseconds: row[1].number)
         }
         return snapshot
-    }
-
-    /// Rewrites a stale report, or deletes it if the text is empty.
-    func replace(_ report: Snapshot.Report) async throws(StoreError) {
-        let staleAfter = "\(PeerReport.staleAfter.milliseconds)"
-        try await run("replaceReport", [report.inbox, "\(report.age.milliseconds)", report.text, staleAfter])
     }
 
     /// Returns the notes for the last 100 events, newest first.
@@ -253,7 +257,7 @@ package final class SharedQueue: Sendable {
         try await run("notes").elements.map(\.text)
     }
 
-    /// Re-encrypts the events, notes and reports, including those that a lost node has left behind.
+    /// Re-encrypts the events and notes, including those that a lost node has left behind.
     func reencrypt(with keyring: Keyring, in sweep: RedisSweep) async throws(StoreError) {
         let subscribers = try await run("names").elements.compactMap { Subscriber.ID(queueName: $0.text) }
         for subscriber in subscribers {
@@ -262,7 +266,6 @@ package final class SharedQueue: Sendable {
             }
         }
         try await sweep.reencrypt(prefix + "notes", with: keyring) { _ in Keyring.noteContext }
-        try await sweep.reencrypt(prefix + "reports", with: keyring) { _ in Keyring.reportContext }
     }
 
     // MARK: Running the script
@@ -283,7 +286,7 @@ package final class SharedQueue: Sendable {
         do {
             return try await connection.run(
                 Self.script,
-                keys: ["sizes", "due", "receipts", "reports", "notes", "losses"].map { prefix + $0 },
+                keys: ["sizes", "due", "receipts", "epoch", "notes", "losses"].map { prefix + $0 },
                 arguments: [function, prefix, "\(budget.eventBytes)"] + arguments,
                 before: pushDeadline ?? .now + Self.timeout
             )

@@ -12,7 +12,7 @@
 
 local prefix, budget = ARGV[2], tonumber(ARGV[3])
 local FIRST_ARGUMENT = 4
-local sizesKey, dueKey, receiptsKey, reportsKey, notesKey, lossesKey = unpack(KEYS)
+local sizesKey, dueKey, receiptsKey, epochKey, notesKey, lossesKey = unpack(KEYS)
 
 local clock = redis.call('TIME')
 local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
@@ -29,7 +29,7 @@ local RECEIPT_BYTES, EVENT_OVERHEAD, QUEUE_OVERHEAD, ALLOCATOR_FACTOR = 144, 512
 
 local MAX_CLAIM_BYTES, MAX_TEXT_BYTES = 1024 * 1024, 512 * 1024
 local MAX_CHANGES = 5000 -- Per script, because a long script would block lease renewals.
-local MAX_REPORTED_QUEUES, MAX_REPORTS, MAX_NOTES = 500, 64, 100
+local MAX_REPORTED_QUEUES, MAX_NOTES = 500, 100
 
 -- The member of `sizesKey` that holds the total. It lives in the same key so that it cannot be evicted separately.
 local TOTAL = '*'
@@ -371,16 +371,6 @@ local function largestQueues(nodeTime)
   return rows
 end
 
--- A report is stored as "TIME TEXT".
-local function nodeReports()
-  local rows, fields = {}, redis.call('HGETALL', reportsKey)
-  for index = 1, #fields, 2 do
-    local time, text = fields[index + 1]:match('^(%d+) (.*)$')
-    if time and #text <= MAX_TEXT_BYTES then table.insert(rows, { fields[index], now - time, text }) end
-  end
-  return rows
-end
-
 local function recentLosses()
   -- If `sizesKey` was evicted, only `dueKey` still names the queues, and opening them records their loss.
   if redis.call('ZCARD', dueKey) >= redis.call('ZCARD', sizesKey) then
@@ -394,22 +384,18 @@ local function recentLosses()
   return rows
 end
 
-function scripts.exchangeReports(inbox, text, nodeTime)
-  if redis.call('HLEN', reportsKey) > MAX_REPORTS then redis.call('UNLINK', reportsKey) end
-  local reports = nodeReports()
-  redis.call('HSET', reportsKey, inbox, digits(now) .. ' ' .. text)
-  for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, MAX_AGE / 1000) end
+-- `epochKey` counts the snapshots. If Redis has counted fewer than the caller has seen, it has lost data, and a new
+-- epoch begins.
+function scripts.snapshot(seenCount, nodeTime)
+  local count = score(epochKey, 'count') or 0
+  local hasLostData = count < tonumber(seenCount) or not score(epochKey, 'start')
+  if hasLostData then redis.call('ZADD', epochKey, digits(now), 'start') end
+  redis.call('ZADD', epochKey, digits(count + 1), 'count')
+
   local queues = largestQueues(tonumber(nodeTime))
   local losses = recentLosses()
-  return { usedBytes(), queues, reports, losses }
-end
-
--- Leaves a recent report unchanged, because the node may have restarted in the meantime.
-function scripts.replaceReport(inbox, age, text, staleAfter)
-  local time = (redis.call('HGET', reportsKey, inbox) or ''):match('^%d+')
-  if time and now - time < tonumber(staleAfter) then return 0 end
-  if text == '' then return redis.call('HDEL', reportsKey, inbox) end
-  return redis.call('HSET', reportsKey, inbox, digits(now - age) .. ' ' .. text)
+  for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, MAX_AGE / 1000) end
+  return { usedBytes(), queues, losses, score(epochKey, 'start'), count + 1 }
 end
 
 function scripts.names()
@@ -420,8 +406,7 @@ function scripts.notes()
   return redis.call('LRANGE', notesKey, 0, MAX_NOTES - 1)
 end
 
-for _, key in ipairs({ sizesKey, dueKey, receiptsKey, lossesKey }) do deleteUnlessType(key, 'zset') end
-deleteUnlessType(reportsKey, 'hash')
+for _, key in ipairs({ sizesKey, dueKey, receiptsKey, epochKey, lossesKey }) do deleteUnlessType(key, 'zset') end
 deleteUnlessType(notesKey, 'list')
 
 -- Redis checks maxmemory only at a script's first write, and never rejects a removal. So the scripts that add data
