@@ -1,10 +1,10 @@
 import Alarms
 import FoundationEssentials
 import KeeperConfiguration
-import KeeperCore
 import KeeperRegistry
 import Testing
 
+@testable import KeeperCore
 @testable import KeeperNode
 
 /// Checks that stored and peer-to-peer JSON stays compatible with other wxkeeper versions.
@@ -58,6 +58,7 @@ import Testing
               "phase": 3, "revision": 1, "unqueuedEvents": 5, "version": "0.1.0"}]
             """
         try expectRoundTrip(of: Roster.self, "{\(entries)}")
+        #expect(try decode(Roster.self, "{\(entries)}").unqueuedEvents(of: NodeName("b")) == 5)
 
         let backlogs = #""backlogs": ["b", {"details": "[]", "revision": 4, "unqueuedEvents": 2}]"#
         try expectRoundTrip(of: Roster.self, "{\(backlogs), \(entries)}")

@@ -43,14 +43,14 @@ import Testing
         }
     }
 
-    private func makeStore(_ inbox: Inbox, _ queue: SharedQueue) throws -> (EventStore, Relay) {
+    private func makeStore(_ inbox: Inbox, _ queue: SharedQueue) -> (EventStore, Relay) {
         let store = EventStore(inbox: inbox, shared: queue, keyring: Keyring(Secret("s")), directory: host.directory)
         store.markInUse()
         return (store, Relay(store: store, directory: host.directory))
     }
 
-    private func makeMonitor(_ name: String, _ inbox: Inbox, _ queue: SharedQueue) throws -> BacklogMonitor {
-        let (store, relay) = try makeStore(inbox, queue)
+    private func makeMonitor(_ name: String, _ inbox: Inbox, _ queue: SharedQueue) -> BacklogMonitor {
+        let (store, relay) = makeStore(inbox, queue)
         return BacklogMonitor(host: host, report: OwnReport(node: NodeName(name)), store: store, relay: relay)
     }
 
@@ -76,7 +76,7 @@ import Testing
     func `a stopped node's events count as stranded once Redis loses them`(key: String) async throws {
         try await withSharedQueue { queue, server in
             try await withInbox { inbox, _ in
-                let monitor = try makeMonitor("a", inbox, queue)
+                let monitor = makeMonitor("a", inbox, queue)
                 try await addStoppedNode(to: queue, isQueued: true)
                 await monitor.refresh()
                 #expect(monitor.overview.unqueuedCount == 0)
@@ -95,7 +95,7 @@ import Testing
                 try await addStoppedNode(to: queue, isQueued: true)
                 try await server.run("FLUSHDB")
 
-                try await makeMonitor("a", inbox, queue).refresh()
+                await makeMonitor("a", inbox, queue).refresh()
 
                 #expect(host.backlogs[b]?.unqueuedEvents == 2)
             }
@@ -105,7 +105,7 @@ import Testing
     @Test func `a stopped node's events do not count as stranded once they are delivered`() async throws {
         try await withSharedQueue { queue, server in
             try await withInbox { inbox, _ in
-                let monitor = try makeMonitor("a", inbox, queue)
+                let monitor = makeMonitor("a", inbox, queue)
                 try await addStoppedNode(to: queue, isQueued: true)
                 try await queue.settle([.delivered(event(1).key)])
                 await monitor.refresh()
@@ -122,7 +122,7 @@ import Testing
     func `the roster gets the last report of a node that disappears`(hasRedis: Bool) async throws {
         try await withSharedQueue { queue, server in
             try await withInbox { inbox, _ in
-                let monitor = try makeMonitor("a", inbox, queue)
+                let monitor = makeMonitor("a", inbox, queue)
                 peer.publish(try await reportOfTwoEvents(in: queue, isQueued: false))
                 if !hasRedis {
                     await server.stop()
@@ -137,11 +137,31 @@ import Testing
         }
     }
 
+    @Test func `a node checks its rows after a loss, even if another has refilled the queue`() async throws {
+        try await withSharedQueue { queue, server in
+            try await withInbox { inbox, _ in
+                let monitor = makeMonitor("a", inbox, queue)
+                _ = try await reportOfTwoEvents(in: queue, isQueued: true)
+                await monitor.refresh()
+                try await inbox.add(events: [event(1)], isOffered: true)
+                try await inbox.apply([.markOffered(event(1).key, checkAfter: .seconds(100))])
+                await monitor.refresh()
+                #expect(try await inbox.dueChecks(limit: 9).isEmpty)
+
+                try await server.run("FLUSHDB")
+                try await queue.add(events: [event(2)])
+                await monitor.refresh()
+
+                #expect(try await inbox.dueChecks(limit: 9).count == 1)
+            }
+        }
+    }
+
     @Test func `an idle node's status and record stay the same`() async throws {
         try await withSharedQueue { queue, _ in
             try await withInbox { inbox, _ in
                 try await inbox.add(events: [event(1), event(2, for: bot)])
-                let monitor = try makeMonitor("a", inbox, queue)
+                let monitor = makeMonitor("a", inbox, queue)
                 await monitor.refresh(lag: .zero)
                 await monitor.refresh(lag: .zero)
                 let summary = host.sections.summary
@@ -163,7 +183,7 @@ import Testing
                 try await inbox.add(events: [old], isOffered: true)
                 try await queue.add(events: [old])
 
-                try await makeMonitor("a", inbox, queue).refresh()
+                await makeMonitor("a", inbox, queue).refresh()
 
                 #expect(try await inbox.summary().queues[crm]?.heldCount == 1)
                 #expect(try await queue.statuses(of: [old.key]) == [.queued])
@@ -176,7 +196,7 @@ import Testing
         try await withSharedQueue { queue, _ in
             try await withInbox { inbox, _ in
                 let inbox = isReadable ? inbox : Inbox(folder: "/dev/null/state", maxBytes: 1)
-                let monitor = try makeMonitor("b", inbox, queue)
+                let monitor = makeMonitor("b", inbox, queue)
                 try await addStoppedNode(to: queue, isQueued: false)
                 await monitor.refresh()
 
@@ -196,7 +216,7 @@ import Testing
                 let id = try await inbox.summary().id
                 peer.publish(NodeReport(node: NodeName(other), inbox: id))
 
-                try await makeMonitor("b", inbox, queue).refresh()
+                await makeMonitor("b", inbox, queue).refresh()
 
                 #expect(try await (inbox.summary().id != id) == isLast)
             }
@@ -206,7 +226,7 @@ import Testing
     @Test func `a node removes only its own events for an unknown subscriber from Redis`() async throws {
         try await withSharedQueue { queue, _ in
             try await withInbox { inbox, _ in
-                let (_, relay) = try makeStore(inbox, queue)
+                let (_, relay) = makeStore(inbox, queue)
                 let events = [event(1, for: bot), event(2, for: bot)]
                 try await inbox.add(events: [events[0]], isOffered: true)
                 try await queue.add(events: events)
@@ -224,7 +244,7 @@ import Testing
     func `a discarded event is counted once, whatever runs at the same time`(isOffered: Bool) async throws {
         try await withSharedQueue { queue, _ in
             try await withInbox { inbox, _ in
-                let (_, relay) = try makeStore(inbox, queue)
+                let (_, relay) = makeStore(inbox, queue)
                 for number in 1...20 {
                     let waiting = event(number, for: bot)
                     try await inbox.add(events: [waiting], isOffered: isOffered)

@@ -54,6 +54,15 @@ import Testing
         #expect(records.records.isEmpty)
     }
 
+    @Test mutating func `an inbox that comes back no longer counts as replaced`() {
+        records.recordLastSeen(report(holding: 3))
+        records.update(running: [report(holding: 0, in: "new")], redis: SharedQueue.Snapshot(), at: now)
+
+        records.update(running: [report(holding: 3)], redis: SharedQueue.Snapshot(), at: now)
+
+        #expect(strandedCount == 3)
+    }
+
     @Test mutating func `a discard clears the count of a node that it has not reached`() {
         records.recordLastSeen(report(holding: 3))
 
@@ -64,7 +73,7 @@ import Testing
         #expect(strandedCount == 0)
     }
 
-    /// Never edit the sample. See "Change what is stored" in `docs/CONTRIBUTING.md`.
+    /// Never edit the sample, because other versions read and write this format.
     @Test func `the format of reports and their records is stable`() throws {
         let sample = """
             {"isReplaced": true, "lostAt": 9, "report": {"canUseQueues": true, "changedAt": 8, "inbox": "ff",

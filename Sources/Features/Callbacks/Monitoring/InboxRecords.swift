@@ -8,6 +8,8 @@ import KeeperCore
 /// A node records its own report now and then, and when it stops. The others record the last one that they saw when it
 /// disappears, and from then on keep its counts in line with Redis.
 struct InboxRecords {
+    /// One inbox, as stored in `Roster.Backlog.details`.
+    ///
     /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
     struct Record: Codable, Equatable, Sendable {
         var report: NodeReport
@@ -60,14 +62,15 @@ struct InboxRecords {
         replaceRecord(with: report)
     }
 
-    /// Brings the records of the inboxes that no running node has up to date.
+    /// Updates the records of the inboxes that no running node reports, and notices which have been replaced.
     ///
     /// - Parameter redis: Must be newer than the records, or it would not show the events that they have offered.
     mutating func update(running: [NodeReport], redis: SharedQueue.Snapshot, at now: Date) {
         records = records.compactMap { record in
             let holders = running.filter { $0.inbox == record.report.inbox }.map(\.node)
+            if holders.contains(record.report.node) { return Record(report: record.report) }
             // An inbox that runs under another name has a record under that name.
-            guard holders.isEmpty else { return holders.contains(record.report.node) ? record : nil }
+            guard holders.isEmpty else { return nil }
 
             var record = record
             record.report.recount(in: redis)
