@@ -45,12 +45,22 @@ package struct Alarm: Hashable, Codable, Sendable {
     /// The app or client that the alarm is about, if `credentialID` does not say so.
     package var owner: DirectoryItem?
 
+    /// What the alarm says about each of the programs that share it, for teams that may not see the others.
+    ///
+    /// Every node works these out for itself, so they are not encoded.
+    var parts: [Alarm] = []
+
     /// The names of the failing series that share this alarm.
     ///
     /// The subject can change as series join or leave. No all-clear is sent while any of them is in another alarm.
     var series: Set<String> = []
     /// The nodes that knew of the fault when it was sent.
     var witnesses: Set<NodeName> = []
+
+    private enum CodingKeys: String, CodingKey {
+        case subject, message, isUrgent, reminderInterval, remedy, isLogged, isConsoleOnly, isRelayed, owner
+        case series, witnesses
+    }
 
     /// Creates an alarm.
     ///

@@ -1,3 +1,4 @@
+import Basics
 import KeeperConfiguration
 import KeeperCore
 import Localization
@@ -244,4 +245,16 @@ private func failed(
     let summary = Localized(verbatim: "broken")
     let cause = Message(code: code, severity: .info, summary: summary, advice: Localized(verbatim: advice))
     return Request(series: OutcomeSeries(of: kind, by: program, app: app), failure: cause)
+
+    @Test mutating func `a team sees its own program in an alarm that it shares with another`() throws {
+        cluster.run(for: 360) { _ in ["ours", "rival"].map { failed(by: .client(id: $0), app: nil) } }
+        let team = Client(id: "ours", key: Secret("key"), apps: [AppID("wx1")], permissions: [.observe, .read])
+        let alarms = try cluster.alarms()
+
+        let seen = alarms.limited(to: Scope(of: team, in: Directory(try makeConfiguration(""))))
+
+        #expect(alarms.count == 1)
+        #expect(seen.map { $0.message.text(in: .english).contains("ours") } == [true])
+        #expect(!seen.contains { $0.message.sentence(in: .english).contains("rival") })
+    }
 }

@@ -34,6 +34,22 @@ extension Alarm {
         // The name must not change as more of the group becomes due, or the alarm would be sent again.
         subject.name = series.min()
         isConsoleOnly = !first.isDueForWebhook
+        if group.count > 1 {
+            parts = group.map { Alarm(about: [$0], directory: directory) }
+        } else if app == nil {
+            owner = first.series.program.owner
+        }
+    }
+}
+
+extension OutcomeSeries.Program {
+    fileprivate var owner: DirectoryItem? {
+        switch self {
+        case .client(let id): .client(id)
+        // The id is `APPID/NAME`.
+        case .subscriber(let id): .app(AppID(String(id.prefix { $0 != "/" })))
+        case .weChat, .keyless, .rejectedKey, .unauthenticated: nil
+        }
     }
 }
 
