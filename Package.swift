@@ -416,7 +416,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(
             name: "CallLogTests",
             dependencies: [
-                "Alarms", "Basics", "CallLog", "KeeperCore", "KeeperServer", "KeeperStore", "Localization",
+                "Alarms", "Basics", "CallLog", "KeeperConfiguration", "KeeperCore", "KeeperServer", "KeeperStore",
+                "Localization",
                 "RedisClient", "ServerFixtures", "Storage", "StoreFixtures", "TestSupport",
             ]
         ),

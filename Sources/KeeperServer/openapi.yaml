@@ -848,13 +848,28 @@ paths:
     put:
       operationId: putClient
       summary: Add a client, or update the settings given in the body
+      description: |
+        A request that changes nothing makes no version and no history. If it has the hash of the client's key, it
+        succeeds even with `If-None-Match: *`.
       tags: [administration]
       parameters: [$ref: "#/components/parameters/force"]
       requestBody:
-        content: { application/json: { schema: { $ref: "#/components/schemas/ClientSettings" } } }
+        content:
+          application/json:
+            schema:
+              allOf: [$ref: "#/components/schemas/ClientSettings"]
+              properties:
+                key:
+                  type: [object, "null"]
+                  description: |
+                    A key of your own for a new client, instead of a generated one. It must never have belonged to a
+                    client. For an existing client, it must be the current key.
+                  required: [sha256]
+                  additionalProperties: false
+                  properties: { sha256: { type: string, pattern: "^[0-9A-Fa-f]{64}$" } }
       responses:
         "200":
-          description: The client. A new client's `key` is returned only in this response.
+          description: The client. A generated `key` is returned only in this response.
           content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
         default: { $ref: "#/components/responses/ChangeError" }
     delete:
@@ -887,6 +902,30 @@ paths:
       responses:
         "200":
           description: The client. Its new `key` is returned only in this response.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
+        default: { $ref: "#/components/responses/ChangeError" }
+  /admin/clients/{name}/suspend:
+    parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" } }]
+    post:
+      operationId: suspendClient
+      summary: Reject a client's keys, passes and console sessions until it is resumed
+      description: It also works for a client in the configuration file, and needs no Redis.
+      tags: [administration]
+      parameters: [$ref: "#/components/parameters/force"]
+      responses:
+        "200":
+          description: The client.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
+        default: { $ref: "#/components/responses/ChangeError" }
+  /admin/clients/{name}/resume:
+    parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" } }]
+    post:
+      operationId: resumeClient
+      summary: Let a suspended client work again
+      tags: [administration]
+      responses:
+        "200":
+          description: The client.
           content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
         default: { $ref: "#/components/responses/ChangeError" }
   /admin/apps/{name}/callback/grace:
@@ -996,7 +1035,8 @@ components:
     ChangeError:
       description: |
         400: invalid settings, with all errors listed. 404: no such name. 409: the entry is defined in the configuration
-        file, or is the last admin. 412: the precondition failed. 502: the secret could not be verified with WeChat.
+        file, or is the last admin, or the key's hash is taken or is not the client's. 412: the precondition failed.
+        502: the secret could not be verified with WeChat.
         503: the disk is unavailable, or Redis is and the change needs it. Only after a 503 may the change still have
         been applied, in which case `errmsg` says so.
       content:
@@ -1208,10 +1248,10 @@ components:
     RemovesAccess:
       type: boolean
       description: |
-        Whether the change takes access away, which the `pending` nodes may still grant. True for revoking a client,
-        rotating its key without grace, narrowing its `can`, `apps`, `calls` or `from`, removing an app, removing or
-        redirecting a subscriber, changing callback keys, and turning off `drop-in` or changing the secret while it
-        is on.
+        Whether the change takes access away, which the `pending` nodes may still grant. True for revoking or suspending
+        a client, rotating its key without grace, narrowing its `can`, `apps`, `calls`, `from` or `until`, removing an
+        app, removing or redirecting a subscriber, changing callback keys, and turning off `drop-in` or changing the
+        secret while it is on.
     Origin:
       type: object
       required: [source]
@@ -1238,6 +1278,7 @@ components:
                   connection instead, and shows up as a failed delivery.
         pending: { $ref: "#/components/schemas/Pending" }
         removes_access: { $ref: "#/components/schemas/RemovesAccess" }
+        changed: { type: boolean, description: "In the response to a change, false if all was already as requested." }
     Revocation:
       type: object
       required: [id, pending, removes_access, other_keys, in_file, created_clients, created_subscribers]
@@ -1275,12 +1316,14 @@ components:
       type: object
       description: >-
         The same client settings as in the configuration file, except `key`. An admin cannot be given a list of `apps`.
-        A request may include the read-only fields of a response, which are ignored.
+        A request may include the read-only fields of a response, which are ignored. Only `suspended` is rejected, if it
+        differs from the client's state.
       properties:
         apps: { oneOf: [{ enum: [all, none] }, $ref: "#/components/schemas/Names"] }
         can: { type: [array, "null"], items: { enum: [read, refresh, login, call, listen, observe, operate, admin] } }
         calls: { $ref: "#/components/schemas/Names" }
         from: { $ref: "#/components/schemas/Names" }
+        until: { type: [string, "null"], format: date, description: "The last day on which the client works, in UTC." }
         limits: { type: [object, "null"], additionalProperties: { type: [string, "null"], examples: [100/s] } }
     Client:
       allOf: [$ref: "#/components/schemas/Origin", $ref: "#/components/schemas/ClientSettings"]
@@ -1288,6 +1331,7 @@ components:
       properties:
         id: { type: string }
         key: { type: string, description: Returned only by the request that created the key. }
+        suspended: { type: boolean }
         keys: { type: array, items: { $ref: "#/components/schemas/Key" } }
     Key:
       type: object

@@ -54,9 +54,16 @@ enum EntryPoint {
         } catch let exitCode as ExitCode {
             _exit(exitCode.rawValue)
         } catch {
+            if let ownError = CommandError(describing: error) {
+                ErrorDocument(ownError).printIfRequested(by: arguments)
+                exit(with: ownError)
+            }
             // Leave other errors to ArgumentParser. They include help requests, which it throws as errors.
-            guard let ownError = CommandError(describing: error) else { Wxkeeper.exit(withError: error) }
-            exit(with: ownError)
+            if let status = CommandError.Status(rawValue: Wxkeeper.exitCode(for: error).rawValue) {
+                let failure = CommandError(status, translated: Wxkeeper.message(for: error))
+                ErrorDocument(failure).printIfRequested(by: arguments)
+            }
+            Wxkeeper.exit(withError: error)
         }
     }
 

@@ -12,7 +12,8 @@ TEXTS = {
     "en": {
         "title": "# Commands\n\n[中文](../zh/reference/commands.md)",
         "introduction": "Commands exit with 0 for success, 1 for failure, 64 for wrong usage, 69 if something is "
-        "unreachable,\nand 78 for a configuration error. They follow your locale, or `WXKEEPER_LANG`.",
+        "unreachable,\nand 78 for a configuration error. They follow your locale, or `WXKEEPER_LANG`.\n"
+        "Under `--json`, an error is [printed as JSON](admin.md#scripts) too.",
         "connection": "Connection options",
         "columns": "| argument | description |",
         "default": " (default: `{}`)",
@@ -20,7 +21,8 @@ TEXTS = {
     },
     "zh": {
         "title": "# 命令行\n\n[English](../../reference/commands.md)",
-        "introduction": "退出码：0 成功，1 失败，64 用法错误，69 无法连接，78 配置错误。输出语言跟随系统，也可以用 `WXKEEPER_LANG` 指定。",
+        "introduction": "退出码：0 成功，1 失败，64 用法错误，69 无法连接，78 配置错误。输出语言跟随系统，也可以用 `WXKEEPER_LANG` 指定。"
+        "带 `--json` 时，错误也会[以 JSON 输出](admin.md#用脚本管理)。",
         "connection": "连接选项",
         "columns": "| 参数 | 说明 |",
         "default": "默认为 `{}`。",

@@ -339,6 +339,15 @@ groups:
           description: The console shows the app, the path and the busiest clients. Stop or rate-limit them.
           runbook: docs/reference/calls.md#who-used-the-quota-up
 
+      - alert: WxkeeperClientExpiring
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="client-expiring"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Clients that are in use and expire within a week: {{ $value }}'
+          description: The console names them. Extend those that are still needed with `wxkeeper client set --until`.
+          runbook: docs/guides/alarms.md
+
       - alert: WxkeeperRequestsFailing
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="requests-failing"}) > 0
         labels: { severity: critical }

@@ -7,7 +7,7 @@ extension Change {
         case keepsAccess
         /// It removes access, and may do other things too.
         case removesAccess
-        /// It revokes keys or removes subscribers, and nothing else. Such a change does not need Redis.
+        /// It only revokes keys, suspends a client or removes subscribers. Such a change does not need Redis.
         case onlyRemovesAccess
     }
 }
@@ -21,7 +21,8 @@ extension Change.Effect {
         // An empty `from` allows every address. Any other difference counts, even if the networks overlap.
         let keepsAddresses =
             new.networks.isEmpty || (!old.networks.isEmpty && old.networks.allSatisfy(new.networks.contains))
-        self = new.hasAllPermissions(of: old) && keepsAddresses ? .keepsAccess : .removesAccess
+        let keepsAll = new.hasAllPermissions(of: old) && keepsAddresses && !new.expires(before: old)
+        self = keepsAll ? .keepsAccess : .removesAccess
     }
 
     init(ofEditing old: App?, into new: App?) {
@@ -36,6 +37,15 @@ extension Change.Effect {
         }
         old.callback?.subscribers.removeAll { ended.contains($0.id) }
         self = old == new ? .onlyRemovesAccess : .removesAccess
+    }
+}
+
+extension Client {
+    /// Whether this client has an `until` date, and the other has a later one or none.
+    func expires(before other: Client?) -> Bool {
+        guard let expiry else { return false }
+        guard let otherExpiry = other?.expiry else { return true }
+        return expiry < otherExpiry
     }
 }
 

@@ -18,6 +18,11 @@ extension ChangePlanner {
         RegistryEntry(.init(header: nextDefinitionHeader, settings: settings, keys: keys))
     }
 
+    /// The change for a request that the present definition of its app or client already satisfies.
+    func idle(_ summary: DirectoryChange) -> Change {
+        Change(summary: summary, entries: [registry.entries[.item(request.item)]].compactMap(\.self), isIdle: true)
+    }
+
     /// A new entry, without the app, for each run-time client that lists it.
     func entriesUnlisting(_ app: AppID) -> [RegistryEntry] {
         let clients = directory.configuration.clients.filter { $0.apps?.contains(app) == true }

@@ -9,7 +9,7 @@ struct ChangePlanner {
     /// The number of keys is limited because every pass is checked against all of its client's keys.
     static let maxKeysPerClient = 16
 
-    let request: ChangeRequest
+    var request: ChangeRequest
     let registry: Registry
     /// What `registry.makeDirectory()` returns.
     let directory: Directory
@@ -26,7 +26,7 @@ struct ChangePlanner {
 
     func plan() throws(ChangeRejection) -> Change {
         try checkAuthor()
-        let change = try planAction()
+        let change = if let repeated = repeatedAddition() { repeated } else { try planAction() }
         // Otherwise a stolen session, which expires, could be exchanged for an admin key, which does not.
         // It could also lock the other admins out.
         if request.isFromSession, affectsAdmin(change) { throw .keyRequired }
@@ -38,10 +38,25 @@ struct ChangePlanner {
         case .putClient(let id, let patch): try putClient(id, patch)
         case .rotateKey(let id, let grace): try rotateKey(of: id, grace: grace)
         case .revokeClient(let id): try revokeClient(id)
+        case .suspendClient(let id): try suspendClient(id)
+        case .resumeClient(let id): try resumeClient(id)
         case .putApp(let id, let patch): try putApp(id, patch)
         case .removeApp(let id): try removeApp(id)
         case .setCallbackGrace(let id, let grace): try setCallbackGrace(of: id, to: grace)
         }
+    }
+
+    /// Returns an idle change if the request adds something that already exists just as it describes.
+    ///
+    /// A client qualifies only if the request has its key's hash, because a generated key cannot be returned again.
+    private func repeatedAddition() -> Change? {
+        guard request.precondition == .isNew, registry.source(of: request.item) == .api else { return nil }
+        if case .putClient(_, let body) = request.action, body[at: ["key", "sha256"]] == nil { return nil }
+
+        var edit = self
+        edit.request.precondition = nil
+        guard let change = try? edit.planAction(), change.isIdle else { return nil }
+        return change
     }
 
     /// Checks again that the author is an admin with a valid key.
@@ -49,7 +64,7 @@ struct ChangePlanner {
     /// Otherwise an attacker with a stolen key could start a request, wait for the revocation, and only then
     /// send the body.
     private func checkAuthor() throws(ChangeRejection) {
-        guard let author = directory.client(id: request.author), author.can(.admin),
+        guard let author = directory.client(id: request.author), author.can(.admin), author.isActive(at: now),
             author.keys.contains(where: { $0.digest == request.authorKey && $0.works(at: now) })
         else { throw .authorRevoked }
     }
@@ -63,20 +78,22 @@ struct ChangePlanner {
 
     // MARK: Clients
 
-    private func putClient(_ id: String, _ patch: JSONValue) throws(ChangeRejection) -> Change {
+    private func putClient(_ id: String, _ body: JSONValue) throws(ChangeRejection) -> Change {
         let previous = try entryToEdit()
-        let settings = (previous?.settings ?? .null).patched(asClient: id, with: patch)
+        let patch = ClientPatch(body, for: directory.client(id: id))
+        let settings = (previous?.settings ?? .null).patched(asClient: id, with: patch.settings)
         do {
-            try settings.check(asClient: id, after: patch, in: directory)
+            try settings.check(asClient: id, after: patch.settings, in: directory)
         } catch {
-            throw .invalid(error.problems)
+            throw .invalid(error.problems + patch.problems)
         }
+        guard patch.problems.isEmpty else { throw .invalid(patch.problems) }
 
-        guard let previous else {
-            guard directory.configuration.clients.count < Client.maxCount else { throw .full(Client.maxCount) }
-            return Change(summary: .addedClient(id), entries: [definition(settings, keys: [issuedKey])], key: newKey)
-        }
+        guard let previous else { return try addClient(id, settings, keyDigest: patch.keyDigest) }
+        if let digest = patch.keyDigest, !isCurrentKey(digest, of: id) { throw .keyDiffers }
+
         let edited = settings.client(id: id)
+        if edited == previous.settings?.client(id: id) { return idle(.editedClient(id, keys: [])) }
         if !isStillAdmin(edited) {
             try requireAdmin(otherThan: id)
         }
@@ -86,6 +103,20 @@ struct ChangePlanner {
             entries: demotions + [definition(settings, keys: previous.keys)],
             effect: Change.Effect(ofEditing: directory.client(id: id), into: edited)
         )
+    }
+
+    private func addClient(_ id: String, _ settings: JSONValue, keyDigest: [UInt8]?) throws(ChangeRejection) -> Change {
+        guard directory.configuration.clients.count < Client.maxCount else { throw .full(Client.maxCount) }
+        if let keyDigest, registry.hasEverHad(key: keyDigest) { throw .keyTaken }
+
+        let chosenKey = keyDigest.map { RegistryEntry.IssuedKey(digest: $0, at: now, by: request.author) }
+        // A former client of this name may have been revoked while it was suspended.
+        let entries = entriesResuming(id) + [definition(settings, keys: [chosenKey ?? issuedKey])]
+        return Change(summary: .addedClient(id), entries: entries, key: chosenKey == nil ? newKey : nil)
+    }
+
+    private func isCurrentKey(_ digest: [UInt8], of id: String) -> Bool {
+        directory.client(id: id)?.keys.contains { $0.digest == digest && $0.expiry == nil } == true
     }
 
     private func rotateKey(of id: String, grace: Duration) throws(ChangeRejection) -> Change {
@@ -133,18 +164,21 @@ struct ChangePlanner {
         return Change(summary: .revokedClient(id), entries: entries, effect: .onlyRemovesAccess)
     }
 
-    /// Whether the edited client has the `admin` permission and a `from` that does not lock the caller out.
+    /// Whether the edited client is an admin whose `from` and `until` do not lock the caller out.
     private func isStillAdmin(_ edited: Client?) -> Bool {
-        guard let edited else { return false }
+        guard let edited, !edited.expires(before: directory.client(id: edited.id)) else { return false }
         return edited.can(.admin) && edited.mayConnect(from: request.authorAddress)
     }
 
     /// Throws if this client is currently an admin, and there is no other admin with a valid key.
-    private func requireAdmin(otherThan id: String) throws(ChangeRejection) {
+    ///
+    /// One that is suspended or has an `until` date does not count.
+    func requireAdmin(otherThan id: String) throws(ChangeRejection) {
         guard !request.isForced, directory.client(id: id)?.can(.admin) == true else { return }
 
         let hasAnother = directory.configuration.clients.contains { other in
-            other.id != id && other.can(.admin) && other.keys.contains { $0.works(at: now) }
+            let isPermanent = !other.isSuspended && other.expiry == nil
+            return other.id != id && other.can(.admin) && isPermanent && other.keys.contains { $0.works(at: now) }
         }
         guard hasAnother else { throw .lastAdmin }
     }
@@ -161,6 +195,8 @@ struct ChangePlanner {
         }
 
         let app = settings.app(id: id)
+        if let previous, app == previous.settings?.app(id: id) { return idle(.editedApp(id, keys: [])) }
+
         let subscribers = SubscriberChanges(from: directory.app(id: id.rawValue), to: app)
         var stored = RegistryEntry.Stored(header: nextDefinitionHeader, settings: settings)
         stored.origins = subscribers.origins(ifChanged: newOrigin(of:))
@@ -239,7 +275,7 @@ struct ChangePlanner {
         return registry.entry(defining: request.item)?.stored
     }
 
-    private func checkPrecondition() throws(ChangeRejection) {
+    func checkPrecondition() throws(ChangeRejection) {
         let exists = registry.source(of: request.item) != nil
         let version = registry.header(of: request.item)?.version.description
 

@@ -5,7 +5,7 @@ package import KeeperCore
 /// An administrator's request to change an app or a client.
 package struct ChangeRequest: Sendable {
     package enum Action: Sendable {
-        /// Adds a client with a new key, or patches an existing client's settings.
+        /// Adds a client, or patches an existing client's settings. See `ClientPatch`.
         case putClient(String, JSONValue)
         /// Gives a client a new key.
         ///
@@ -13,6 +13,9 @@ package struct ChangeRequest: Sendable {
         case rotateKey(ofClient: String, grace: Duration)
         /// Permanently revokes a client's keys, and removes the client unless it is defined in the file.
         case revokeClient(String)
+        /// Rejects a client's requests until it is resumed, even if it is defined in the file.
+        case suspendClient(String)
+        case resumeClient(String)
         /// Adds an app, or patches an existing app's settings.
         case putApp(AppID, JSONValue)
         case removeApp(AppID)
@@ -52,6 +55,7 @@ package struct ChangeRequest: Sendable {
     package var item: DirectoryItem {
         switch action {
         case .putClient(let id, _), .rotateKey(let id, _), .revokeClient(let id): .client(id)
+        case .suspendClient(let id), .resumeClient(let id): .client(id)
         case .putApp(let id, _), .removeApp(let id), .setCallbackGrace(let id, _): .app(id)
         }
     }
@@ -66,6 +70,10 @@ package struct Change: Sendable {
     /// The last one is about the requested app or client, and a node that has it has every revocation among them too.
     package let entries: [RegistryEntry]
     package var effect = Effect.keepsAccess
+    /// Whether everything is already as requested, so that nothing is written or recorded.
+    ///
+    /// The `entries` are then existing ones, which the other nodes should still confirm.
+    package var isIdle = false
     /// The newly generated key.
     ///
     /// It is never stored.
@@ -96,6 +104,10 @@ package enum ChangeRejection: Error, Sendable {
     case preconditionFailed
     /// No client with the `admin` permission and a valid key would be left.
     case lastAdmin
+    /// The hash for a new client is that of another client's key, or of a key that has ended.
+    case keyTaken
+    /// The hash for an existing client is not that of its current key.
+    case keyDiffers
     /// The client already has this many valid keys.
     case tooManyKeys(Int)
     /// The maximum number of apps or clients has been reached.

@@ -64,6 +64,19 @@ extension Registry {
         return end == Self.revoked || isVoid(key: digest) ? Self.revoked : end
     }
 
+    /// Whether any client has this key or used to have it, as far as this node's file and the entries tell.
+    func hasEverHad(key digest: [UInt8]) -> Bool {
+        if entries[.key(digest: digest.hex)] != nil || entries[.replacementKey(digest: digest.hex)] != nil {
+            return true
+        }
+        // This includes a definition that the file overrides on this node.
+        let defined = entries.values.compactMap { entry -> Client? in
+            guard case .client(let client) = entry.content else { return nil }
+            return client
+        }
+        return (defined + file.configuration.clients).contains { $0.keys.contains { $0.digest == digest } }
+    }
+
     /// When the key stopped working or will stop, in Unix milliseconds.
     func endMilliseconds(ofKey digest: String) -> Int? {
         guard let entry = entries[.key(digest: digest)], case .keyEnd(let end, _) = entry.content else { return nil }

@@ -143,6 +143,7 @@ package struct Registry: Sendable {
         var formerOwners: [String: String] = [:]
         var endedSessions: [String: Int] = [:]
         var previousKeys: [PreviousCallbackKeys] = []
+        var suspendedClients: Set<String> = []
         for (name, entry) in entries {
             switch (name, amended(entry).content) {
             case (_, .app(var app)) where !file.contains(.app(app.id)):
@@ -157,11 +158,17 @@ package struct Registry: Sendable {
                 endedSessions[id] = expiry
             case (.callbackKeys(let digest), .previousKeys(let keys)):
                 previousKeys.append(PreviousCallbackKeys(keys.pair, end: min(keys.end, expiry(ofKey: digest) ?? .max)))
+            case (.suspension(_, let client), .suspension(isLifted: false)):
+                suspendedClients.insert(client)
             default:
                 break
             }
         }
-        configuration.clients = configuration.clients.map(applyingKeyExpiry)
+        configuration.clients = configuration.clients.map { client in
+            var client = applyingKeyExpiry(of: client)
+            client.isSuspended = suspendedClients.contains(client.id)
+            return client
+        }
         return Directory(
             configuration,
             mayBeIncomplete: !hasSynchronized && file.configuration.hasAdmin,

@@ -2,7 +2,7 @@ import Basics
 import KeeperConfiguration
 package import KeeperCore
 
-/// The latest state of one app or client, or a lasting fact about one key, subscriber or session, or an audit record.
+/// The latest state of an app or client, an audit record, or a fact about a key, subscriber, session or suspension.
 package struct RegistryEntry: Sendable, CustomReflectable {
     /// What an entry is about.
     package enum Name: Hashable, Codable, Sendable {
@@ -21,6 +21,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         case callbackKeys(digest: String)
         /// A record in the audit trail, which never changes.
         case audit(id: String)
+        /// One suspension of a client, identified by the version of the entry that began it.
+        case suspension(String, ofClient: String)
     }
 
     /// Orders entries that have the same name.
@@ -52,7 +54,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         package let changedAt: Int
     }
 
-    /// A key that the API has generated.
+    /// A key that the API has generated, or whose hash it was given.
     struct IssuedKey: Codable {
         /// Its SHA-256 in hexadecimal.
         let digest: String
@@ -61,10 +63,14 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         /// The id of the admin client that was given the key.
         let createdBy: String?
 
-        init(_ key: Secret, at time: Int, by author: String) {
-            digest = Crypto.sha256(key.reveal().utf8).hex
+        init(digest: [UInt8], at time: Int, by author: String) {
+            self.digest = digest.hex
             createdAt = time
             createdBy = author
+        }
+
+        init(_ key: Secret, at time: Int, by author: String) {
+            self.init(digest: Crypto.sha256(key.reveal().utf8), at: time, by: author)
         }
     }
 
@@ -92,7 +98,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         var origins: [String: Subscriber.Origin]?
         /// For a removed app, whether the configuration file went on defining it.
         var staysInFile: Bool?
-        /// In Unix seconds: when keys or a session expire, or the time of a removed subscriber's origin.
+        /// In Unix seconds: when keys or a session expire, a removed subscriber's origin, or when a suspension ended.
         var end: Int?
         /// For a key or a session, the id of its client.
         var owner: String?
@@ -112,6 +118,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         case sessionEnd(Int, owner: String?)
         case previousKeys(PreviousCallbackKeys)
         case audit(HistoryEntry)
+        case suspension(isLifted: Bool)
         case removed
         /// The settings were written by a newer version and are not valid in this one.
         case unusable
@@ -160,7 +167,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     /// Whether this entry replaces another with the same name.
     ///
     /// The result is the same on every node. Of two entries that end something, the one that ends more always wins, so
-    /// nothing can bring back a key, a subscriber or a session.
+    /// nothing can bring back a key, a subscriber, a session or a suspension.
     func supersedes(_ other: RegistryEntry) -> Bool {
         switch (content, other.content) {
         case (.keyEnd(let end, _), .keyEnd(let otherEnd, _)):
@@ -169,6 +176,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         case (.subscriberEnd(let end), .subscriberEnd(let otherEnd)),
             (.sessionEnd(let end, _), .sessionEnd(let otherEnd, _)):
             (end, header.version) > (otherEnd, other.header.version)
+        case (.suspension(let isLifted), .suspension(let otherIsLifted)) where isLifted != otherIsLifted:
+            isLifted
         default:
             header.version > other.header.version
         }
@@ -189,6 +198,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
             return .previousKeys(PreviousCallbackKeys(pair, end: end))
         case .audit:
             return stored.record.map(Content.audit)
+        case .suspension:
+            return .suspension(isLifted: stored.end != nil)
         case .item where stored.header.version.counter == .max:
             // No later version could remove it. A key needs no later version, because its earliest expiry wins.
             return .removed

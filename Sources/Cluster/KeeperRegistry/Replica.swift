@@ -209,7 +209,7 @@ struct Replica: Sendable {
     /// Returns nil if nothing was done and a retry may succeed shortly.
     mutating func commit(_ request: ChangeRequest) async throws(ChangeRejection) -> Change? {
         guard var change = try await plan(request) else { return nil }
-        guard !change.entries.isEmpty else { return change }
+        guard !change.isIdle, !change.entries.isEmpty else { return change }
 
         var next = state.registry
         for entry in change.entries {
@@ -306,7 +306,7 @@ extension RegistryEntry.Name {
     fileprivate var app: AppID? {
         switch self {
         case .item(.app(let id)), .subscriber(_, let id): id
-        case .item(.client), .key, .replacementKey, .session, .callbackKeys, .audit: nil
+        case .item(.client), .key, .replacementKey, .session, .callbackKeys, .suspension, .audit: nil
         }
     }
 

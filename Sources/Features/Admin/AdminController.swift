@@ -39,6 +39,8 @@ package struct AdminController: Sendable {
             Route(.put, "/admin/clients/{name}", for: administrator, parameters: ["force"], use: putClient),
             Route(.delete, "/admin/clients/{name}", for: administrator, parameters: ["force"], use: revokeClient),
             Route(.post, "/admin/clients/{name}/rotate", for: administrator, use: rotateKey),
+            Route(.post, "/admin/clients/{name}/suspend", for: administrator, parameters: ["force"], use: suspend),
+            Route(.post, "/admin/clients/{name}/resume", for: administrator, use: resume),
 
             Route(.get, "/admin/apps", for: observer, use: listApps).scoped(),
             Route(.get, "/admin/apps/{name}", for: observer, use: showApp).scoped(),
@@ -80,12 +82,22 @@ package struct AdminController: Sendable {
     /// `PUT /admin/clients/ID`.
     func putClient(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let settings = EntryDocument.settings(in: try await body(of: request, context))
-        return try await change(.putClient(context.name, settings), request, context)
+        return try await change(.putClient(context.decodedName, settings), request, context)
     }
 
     /// `POST /admin/clients/ID/rotate`.
     func rotateKey(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try await changeWithGrace(request, context) { .rotateKey(ofClient: context.name, grace: $0) }
+    }
+
+    /// `POST /admin/clients/ID/suspend`.
+    func suspend(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
+        try await change(.suspendClient(context.name), request, context)
+    }
+
+    /// `POST /admin/clients/ID/resume`.
+    func resume(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
+        try await change(.resumeClient(context.name), request, context)
     }
 
     /// `DELETE /admin/clients/ID`.
@@ -116,7 +128,7 @@ package struct AdminController: Sendable {
     /// `PUT /admin/apps/APPID`.
     func putApp(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let settings = EntryDocument.settings(in: try await body(of: request, context))
-        return try await change(.putApp(AppID(context.name), settings), request, context)
+        return try await change(.putApp(AppID(context.decodedName), settings), request, context)
     }
 
     /// `DELETE /admin/apps/APPID`.
@@ -200,7 +212,7 @@ package struct AdminController: Sendable {
 
         let state = receipt.commit.state
         switch action {
-        case .putClient(let id, _), .rotateKey(let id, _):
+        case .putClient(let id, _), .rotateKey(let id, _), .suspendClient(let id), .resumeClient(let id):
             // The key exists nowhere else, so the response must not depend on another round trip to the store.
             var document = document(of: try client(id, in: state), in: state.registry, keyUses: nil)
             document.metadata.add(receipt)

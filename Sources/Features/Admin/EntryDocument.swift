@@ -11,7 +11,7 @@ import KeeperRegistry
 struct EntryDocument: Encodable {
     struct Metadata: Encodable {
         enum CodingKeys: String, CodingKey {
-            case source, version, keys, key, pending, subscriptions
+            case source, version, keys, key, pending, subscriptions, suspended, changed
             case changedBy = "changed_by"
             case changedAt = "changed_at"
             case hasSecret = "has_secret"
@@ -26,6 +26,7 @@ struct EntryDocument: Encodable {
         let changedAt: String?
         /// Whether an app has an AppSecret, which is optional with `api: none`.
         var hasSecret: Bool?
+        var suspended: Bool?
         /// A client's keys, newest first.
         ///
         /// Keys from the configuration file keep their original order.
@@ -40,6 +41,8 @@ struct EntryDocument: Encodable {
         var pending: [NodeName]?
         /// Whether the change takes access away, set only in the response to a change.
         var removesAccess: Bool?
+        /// False if everything was already as requested, set only in the response to a change.
+        var changed: Bool?
 
         init(_ header: RegistryEntry.Header?) {
             source = header == nil ? .file : .api
@@ -52,6 +55,7 @@ struct EntryDocument: Encodable {
             key = receipt.commit.change.key?.reveal()
             pending = receipt.pending
             removesAccess = receipt.commit.change.effect != .keepsAccess
+            changed = !receipt.commit.change.isIdle
         }
     }
 
@@ -69,9 +73,15 @@ struct EntryDocument: Encodable {
     }
 
     init(_ client: Client, in registry: Registry, describeKey: (Client.Key) -> KeyDocument) {
-        settings = client.settings
+        // The metadata has this as a Boolean.
+        settings = client.settings.patched(with: .mapping(["suspended": .null]))
         metadata = Metadata(registry.header(of: .client(client.id)))
-        metadata.keys = client.keys.map(describeKey)
+        metadata.suspended = client.isSuspended
+        metadata.keys = client.keys.map { key in
+            var key = key
+            key.expiry = [key.expiry, client.expiry].compactMap(\.self).min()
+            return describeKey(key)
+        }
     }
 
     func encode(to encoder: any Encoder) throws {
@@ -81,11 +91,11 @@ struct EntryDocument: Encodable {
 
     /// Removes the read-only fields from the body of a `PUT`.
     ///
-    /// An attempt to choose a client's key is left in, so that it is rejected instead of appearing to succeed.
+    /// `key`, `suspended` and an attempt to choose `keys` are left in, so that they never just appear to succeed.
     static func settings(in body: JSONValue) -> JSONValue {
         let settings = body.members.filter { name, value in
             switch Metadata.CodingKeys(rawValue: name) {
-            case nil, .key: true
+            case nil, .key, .suspended: true
             case .keys: !isListOfKeyDocuments(value)
             default: false
             }

@@ -61,6 +61,10 @@ extension Response {
             self = error(.preconditionFailed, request.failedPreconditionMessage)
         case .lastAdmin:
             self = error(.conflict, .lastAdmin(item), canForce: true)
+        case .keyTaken:
+            self = error(.conflict, .keyTaken)
+        case .keyDiffers:
+            self = error(.conflict, .keyDiffers(item))
         case .tooManyKeys(let count):
             self = error(.conflict, .tooManyKeys(item, count: count))
         case .full(let count):

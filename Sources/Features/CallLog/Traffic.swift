@@ -1,4 +1,5 @@
 package import Alarms
+import Basics
 import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
@@ -12,6 +13,7 @@ import Threads
 /// results of the other nodes' calls. Queries are served from the store, and cover the whole cluster.
 package final class Traffic: Sendable {
     private static let period = Duration.seconds(1)
+    private static let expiryPeriod = Duration.seconds(5)
 
     package let recorder: TrafficRecorder
 
@@ -52,6 +54,7 @@ package final class Traffic: Sendable {
         alarms board: AlarmBoard? = nil
     ) async {
         async let background: Void = store.run()
+        async let expiries: Void = watchExpiries(in: directory, alarms: board)
         var writer = TrafficWriter(store: store, keyring: keyring, recorder: recorder, logger: logger)
         var monitor = TrafficMonitor(node: node, store: store, keyring: keyring, usageReader: usageReader)
         while await Task.pause(for: Self.period) {
@@ -71,7 +74,18 @@ package final class Traffic: Sendable {
         }
         await writer.flush()
         await background
+        await expiries
         await store.close()
+    }
+
+    private func watchExpiries(in directory: CurrentDirectory, alarms board: AlarmBoard?) async {
+        var watch = ExpiryWatch()
+        repeat {
+            let now = Date.now.unixSeconds
+            let clients = ExpiryWatch.expiring(among: directory.value.configuration.clients, at: now)
+            let uses = try? await keyUses(ofKeys: clients.flatMap(\.keys).map(\.digest))
+            board?.set(shared: watch.alarms(about: clients, keyUses: uses ?? [:], at: now), from: "client-expiry")
+        } while await Task.pause(for: Self.expiryPeriod)
     }
 
     /// Re-encrypts the call log, the usage, and the records of where these clients' keys were used.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import KeeperConfiguration
+import KeeperCore
 import KeeperRegistry
 import Localization
 
@@ -73,7 +74,9 @@ struct AppCommand: ParsableCommand {
             let hasToken = settings["api"] != .text(App.API.withoutToken.rawValue)
             settings["secret"] = try hasToken ? secret.read() : secret.readIfGiven()
             let response = try await node.put(path(of: appid), settings, onlyIf: .isNew, isForced: secret.force)
-            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.addedApp(appid).translated }
+            try node.printChange(response, of: .app(AppID(appid))) { (_: ChangeReply) in
+                AdminPhrase.addedApp(appid).translated
+            }
         }
     }
 
@@ -99,7 +102,9 @@ struct AppCommand: ParsableCommand {
             }
             let patch = try unset.patch(with: settings)
             let response = try await node.put(path(of: appid), patch, onlyIf: .exists, isForced: secret.force)
-            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
+            try node.printChange(response, of: .app(AppID(appid))) { (_: ChangeReply) in
+                AdminPhrase.changedApp(appid).translated
+            }
         }
     }
 
@@ -118,7 +123,9 @@ struct AppCommand: ParsableCommand {
         func run() async throws {
             let patch = ["secret": try secret.read()]
             let response = try await node.put(path(of: appid), patch, onlyIf: .exists, isForced: secret.force)
-            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
+            try node.printChange(response, of: .app(AppID(appid))) { (_: ChangeReply) in
+                AdminPhrase.changedApp(appid).translated
+            }
         }
     }
 

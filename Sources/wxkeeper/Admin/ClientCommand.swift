@@ -4,6 +4,7 @@ import Basics
 import CurlClient
 import FoundationEssentials
 import KeeperConfiguration
+import KeeperCore
 import KeeperRegistry
 import Localization
 
@@ -11,10 +12,10 @@ struct ClientCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "client",
         abstract: Localized(
-            en: "List, add, change and revoke clients across the cluster.",
-            zh: "查看、添加、修改和吊销客户端，对整个集群生效。"
+            en: "List, add, change, suspend and revoke clients across the cluster.",
+            zh: "查看、添加、修改、暂停和吊销客户端，对整个集群生效。"
         ).translated,
-        subcommands: [List.self, Add.self, Change.self, Rotate.self, Revoke.self]
+        subcommands: [List.self, Show.self, Add.self, Change.self, Rotate.self, Suspend.self, Resume.self, Revoke.self]
     )
 
     private static let idHelp = ArgumentHelp(en: "The client ID.", zh: "客户端的 id。")
@@ -42,6 +43,20 @@ struct ClientCommand: ParsableCommand {
         }
     }
 
+    struct Show: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(en: "Show a client's settings and the state of its keys.", zh: "查看客户端的配置和密钥状态。")
+                .translated
+        )
+
+        @Argument(help: idHelp) var id: String
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            try node.print(try await node.get(path(of: id)), describe: \JSONValue.yamlText)
+        }
+    }
+
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
@@ -52,6 +67,16 @@ struct ClientCommand: ParsableCommand {
 
         @Argument(help: idHelp) var id: String
         @OptionGroup var options: ClientOptions
+
+        @Option(
+            help: ArgumentHelp(
+                en: "Use your own key, given as its SHA-256 in hex. The command can then be repeated safely.",
+                zh: "使用自备的密钥，这里填它的 SHA-256（十六进制）。此时命令可以重复执行。",
+                valueName: "hash"
+            )
+        )
+        var keySha256: String?
+
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
@@ -60,15 +85,20 @@ struct ClientCommand: ParsableCommand {
             if options.role == .monitor, settings["apps"] == nil {
                 settings["apps"] = .list([])
             }
-            let response = try await node.put(path(of: id), settings, onlyIf: .isNew)
+            let response = try await node.put(path(of: id), settings, keyHash: keySha256, onlyIf: .isNew)
             let alreadyExists = response.status == 412
             if alreadyExists {
-                throw CommandError(.failed, AdminPhrase.clientExists(id))
+                let phrase = keySha256 == nil ? AdminPhrase.clientExists(id) : AdminPhrase.clientDiffers(id)
+                var error = CommandError(.failed, phrase)
+                error.response = (response.status, response.body)
+                throw error
             }
-            try node.printChange(response) { (client: ClientReply) in
+            try node.printChange(response, of: .client(id)) { (client: ClientReply) in
+                client.warnIfInactive()
                 Terminal.error(client.credentialsText)
+                guard let key = client.key else { return AdminPhrase.addedClientWithOwnKey(id).translated }
                 Terminal.error(AdminPhrase.addedClient(id).translated)
-                return client.key ?? ""
+                return key
             }
         }
     }
@@ -91,8 +121,9 @@ struct ClientCommand: ParsableCommand {
         func run() async throws {
             let patch = try unset.patch(with: options.settings())
             let response = try await node.put(path(of: id), patch, onlyIf: .exists, isForced: force)
-            try node.printChange(response) { (client: ClientReply) in
-                AdminPhrase.changedClient(id).translated + "\n" + client.credentialsText
+            try node.printChange(response, of: .client(id)) { (client: ClientReply) in
+                client.warnIfInactive()
+                return AdminPhrase.changedClient(id).translated + "\n" + client.credentialsText
             }
         }
     }
@@ -123,9 +154,50 @@ struct ClientCommand: ParsableCommand {
                 body: ["grace": grace].compactMapValues(\.self)
             )
             try node.printChange(response) { (client: ClientReply) in
-                let oldKeyExpiry = client.keys.first { $0.state == .expiring }?.until.map(localTime)
+                client.warnIfInactive()
+                let oldKeyExpiry = client.keys.dropFirst().first { $0.state == .expiring }?.until.map(localTime)
                 Terminal.error(AdminPhrase.rotatedKey(of: id, oldKeyExpiry: oldKeyExpiry).translated)
                 return client.key ?? ""
+            }
+        }
+    }
+
+    struct Suspend: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Reject a client's requests until you resume it. Also works for clients in the configuration file.",
+                zh: "暂停客户端，恢复之前拒绝它的所有请求。配置文件里的客户端也可以暂停。"
+            ).translated
+        )
+
+        @Argument(help: idHelp) var id: String
+        @Flag(help: forceHelp) var force = false
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let response = try await node.post(path(of: id) + "/suspend", isForced: force)
+            try node.printChange(response, of: .client(id)) { (reply: ChangeReply) in
+                AdminPhrase.suspendedClient(id, exceptOn: reply.pending).translated
+            }
+        }
+    }
+
+    struct Resume: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Let a suspended client work again, with the same key.",
+                zh: "恢复已暂停的客户端，密钥不变。"
+            ).translated
+        )
+
+        @Argument(help: idHelp) var id: String
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let response = try await node.post(path(of: id) + "/resume")
+            try node.printChange(response, of: .client(id)) { (client: ClientReply) in
+                client.warnIfInactive()
+                return AdminPhrase.resumedClient(id).translated
             }
         }
     }
@@ -195,6 +267,9 @@ private struct ClientReply: Decodable {
     let keys: [KeyDocument]
     let key: String?
     let changedBy: String?
+    let until: String?
+    /// Nil if the node runs an older version.
+    let suspended: Bool?
 }
 
 private struct ClientList: Decodable {
@@ -210,7 +285,7 @@ private struct ClientList: Decodable {
                     client.source.rawValue,
                     client.can.joined(separator: ","),
                     client.appsText,
-                    key.terminalText,
+                    client.suspended == true ? AdminPhrase.keySuspended.translated : key.terminalText,
                     key.createdBy ?? "-",
                     client.changedBy ?? "-",
                     key.lastUseText,
@@ -224,6 +299,16 @@ private struct ClientList: Decodable {
 
 extension ClientReply {
     private static let maxListed = 3
+
+    /// Warns if the change has succeeded, but the client's key does not work.
+    fileprivate func warnIfInactive() {
+        if suspended == true {
+            Terminal.warn(AdminPhrase.stillSuspended(id).translated)
+        }
+        if let until, keys.allSatisfy({ $0.state == .expired }) {
+            Terminal.warn(AdminPhrase.pastLastDay(id, until).translated)
+        }
+    }
 
     fileprivate var credentialsText: String {
         AdminPhrase.credentials(for: can.compactMap(Client.Permission.init)).translated

@@ -72,6 +72,15 @@ struct ClientOptions: ParsableArguments {
     )
     var limits: [String] = []
 
+    @Option(
+        help: ArgumentHelp(
+            en: "The last day on which the client works, in UTC, such as 2027-01-31.",
+            zh: "有效期的最后一天（UTC），例如 2027-01-31。",
+            valueName: "day"
+        )
+    )
+    var until: String?
+
     @OptionGroup var other: SetOption
 
     /// Returns the settings specified on the command line.
@@ -83,6 +92,7 @@ struct ClientOptions: ParsableArguments {
         settings["can"] = JSONValue(optionValues: role?.permissions.map(\.rawValue) ?? can)
         settings["calls"] = JSONValue(optionValues: calls)
         settings["from"] = JSONValue(optionValues: from)
+        settings["until"] = until.map(JSONValue.text)
         if !limits.isEmpty {
             settings["limits"] = .mapping(try rates())
         }

@@ -3,12 +3,15 @@ import ArgumentParser
 import Basics
 import CurlClient
 import KeeperConfiguration
+import KeeperCore
 
 /// The fields common to all responses to change requests.
 struct ChangeReply: Decodable {
     let pending: [String]
     /// Nil if the node runs an older version.
     let removesAccess: Bool?
+    /// Nil if the node runs an older version, or the change is a removal.
+    let changed: Bool?
 }
 
 extension RemoteOptions {
@@ -29,6 +32,7 @@ extension RemoteOptions {
     func put(
         _ path: String,
         _ settings: [String: JSONValue],
+        keyHash: String? = nil,
         onlyIf precondition: Precondition,
         isForced: Bool = false
     ) async throws -> CurlResponse {
@@ -37,6 +41,8 @@ extension RemoteOptions {
             throw CommandError(.usage, AdminPhrase.readOnly(field: field))
         }
 
+        var settings = settings
+        settings["key"] = keyHash.map { .mapping(["sha256": .text($0)]) }
         let query = Self.query(isForced: isForced)
         return try await change(
             "PUT",
@@ -49,6 +55,21 @@ extension RemoteOptions {
 
     func delete(_ path: String, isForced: Bool = false) async throws -> CurlResponse {
         try await change("DELETE", path, query: Self.query(isForced: isForced))
+    }
+
+    /// Sends a POST request that has no body.
+    func post(_ path: String, isForced: Bool) async throws -> CurlResponse {
+        try await change("POST", path, query: Self.query(isForced: isForced))
+    }
+
+    /// Like `printChange(_:describe:)`, but says so instead if the app or client was already as requested.
+    func printChange<Body: Decodable>(
+        _ response: CurlResponse,
+        of item: DirectoryItem,
+        describe: (Body) -> String
+    ) throws {
+        let reply: ChangeReply = try body(of: response)
+        try printChange(response) { reply.changed == false ? AdminPhrase.unchanged(item).translated : describe($0) }
     }
 
     /// Prints the response and warns about any nodes that have not confirmed the change.

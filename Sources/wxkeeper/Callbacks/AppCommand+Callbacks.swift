@@ -2,6 +2,7 @@ import ArgumentParser
 import Basics
 import CurlClient
 import KeeperConfiguration
+import KeeperCore
 import Localization
 import TokenAPI
 
@@ -85,7 +86,7 @@ extension AppCommand {
                 }
             }
 
-            try node.printChange(response) { (app: Reply) in
+            try node.printChange(response, of: .app(AppID(appid))) { (app: Reply) in
                 var lines = [AdminPhrase.changedApp(appid)]
                 if let end = app.previousCallbackKeysUntil {
                     lines.append(AdminPhrase.previousCallbackKeysWork(until: localTime(end)))
@@ -212,6 +213,8 @@ extension AppCommand {
             patch,
             onlyIf: app.members["version"]?.string.map { .hasVersion($0) } ?? .exists
         )
-        try node.printChange(response) { (_: ChangeReply) in AdminPhrase.changedApp(appid).translated }
+        try node.printChange(response, of: .app(AppID(appid))) { (_: ChangeReply) in
+            AdminPhrase.changedApp(appid).translated
+        }
     }
 }

@@ -1,4 +1,5 @@
 import KeeperConfiguration
+import KeeperCore
 package import Localization
 
 /// The output of `wxkeeper client` and `wxkeeper app`.
@@ -19,6 +20,10 @@ package enum AdminPhrase {
 
     static func readOnly(field: String) -> Localized {
         Localized(en: "nothing was changed: \(field) is read-only", zh: "未做任何修改：\(field) 是只读字段")
+    }
+
+    static func unchanged(_ item: DirectoryItem) -> Localized {
+        Localized(en: "Nothing to do: \(item) is unchanged.", zh: "\(item) 已是目标状态，未做修改。")
     }
 
     package static let nothingToSet = Localized(
@@ -45,16 +50,31 @@ package enum AdminPhrase {
         )
     }
 
+    static func addedClientWithOwnKey(_ id: String) -> Localized {
+        Localized(en: "Added client \(id).", zh: "已添加客户端 \(id)。")
+    }
+
+    static func clientDiffers(_ id: String) -> Localized {
+        Localized(
+            en: """
+                client \(id) already exists, with another key or other settings; see them with \
+                `wxkeeper client show \(id)`, and change the settings with `wxkeeper client set`
+                """,
+            zh: "客户端 \(id) 已存在，但密钥或配置不同。可以用 `wxkeeper client show \(id)` 查看，用 `wxkeeper client set` 修改配置"
+        )
+    }
+
     static func clientExists(_ id: String) -> Localized {
         Localized(
             en: """
                 client \(id) already exists; change it with `wxkeeper client set`, or choose another name. If you \
                 redirected the output to its key file, that file is now empty: get a new key with \
-                `wxkeeper client rotate \(id)`
+                `wxkeeper client rotate \(id)`. A script that may run twice should use --key-sha256
                 """,
             zh: """
                 客户端 \(id) 已存在，请用 `wxkeeper client set` 修改，或换一个名称。\
-                如果刚才把输出重定向到了它的密钥文件，该文件已被清空，请用 `wxkeeper client rotate \(id)` 生成新密钥
+                如果刚才把输出重定向到了它的密钥文件，该文件已被清空，请用 `wxkeeper client rotate \(id)` 生成新密钥。\
+                需要重复执行的脚本请使用 --key-sha256
                 """
         )
     }
@@ -106,6 +126,37 @@ package enum AdminPhrase {
         return Localized(
             en: "The old key for client \(id) \(oldKeyStatus). Keep the new one safe: it cannot be retrieved later.",
             zh: "客户端 \(id) 的旧密钥\(oldKeyStatus)。新密钥无法找回，请妥善保管。"
+        )
+    }
+
+    static func suspendedClient(_ id: String, exceptOn nodes: [String]) -> Localized {
+        guard nodes.isEmpty else {
+            return Localized(
+                en: "Suspended client \(id), but it may still work on \(list: nodes).",
+                zh: "已暂停客户端 \(id)，但它在 \(list: nodes) 上可能仍然可用。"
+            )
+        }
+        return Localized(
+            en: "Suspended client \(id). Its keys and passes do not work until you resume it.",
+            zh: "已暂停客户端 \(id)，恢复之前它的密钥和通行证都不能使用。"
+        )
+    }
+
+    static func resumedClient(_ id: String) -> Localized {
+        Localized(en: "Resumed client \(id).", zh: "已恢复客户端 \(id)。")
+    }
+
+    static func stillSuspended(_ id: String) -> Localized {
+        Localized(
+            en: "client \(id) is suspended, so its key does not work until you run `wxkeeper client resume \(id)`",
+            zh: "客户端 \(id) 处于暂停状态，执行 `wxkeeper client resume \(id)` 之后密钥才能使用"
+        )
+    }
+
+    static func pastLastDay(_ id: String, _ day: String) -> Localized {
+        Localized(
+            en: "the last day of client \(id) was \(day), so its key does not work; change that with --until",
+            zh: "客户端 \(id) 的有效期至 \(day)，密钥已不能使用；可以用 --until 修改"
         )
     }
 
@@ -176,6 +227,7 @@ package enum AdminPhrase {
 
     package static let keyCurrent = Localized(en: "current", zh: "有效")
     package static let lastUseUnknown = Localized(en: "unknown", zh: "未知")
+    static let keySuspended = Localized(en: "suspended", zh: "已暂停")
     package static let keyExpired = Localized(en: "expired", zh: "已失效")
 
     package static func keyExpiring(at time: String) -> Localized {

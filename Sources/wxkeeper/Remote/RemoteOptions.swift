@@ -6,7 +6,7 @@ import Localization
 
 /// Options for reaching a running node over HTTP.
 ///
-/// The key is never passed as an argument, because other users could see it.
+/// The key is never passed as an argument, because other users could see it. Paths must be percent-encoded.
 struct RemoteOptions: ParsableArguments {
     /// A response, and the request that produced it, including its key.
     struct Exchange {
@@ -75,7 +75,7 @@ struct RemoteOptions: ParsableArguments {
         }
 
         let target = needsKey ? try await targetWithKeys() : Target(url: try nodeURL(), keys: [])
-        var request = CurlRequest(target.url.appending(path: path, query: parameters), headers: headers)
+        var request = CurlRequest(target.url.appending(encodedPath: path, query: parameters), headers: headers)
         request.caFile = trustedCAFile
         // Without a key, we have not checked who is listening, so a later request with a key must not follow this one.
         request.sharesConnection = needsKey
@@ -115,7 +115,7 @@ struct RemoteOptions: ParsableArguments {
     ) async throws -> CurlResponse {
         let target = try await targetWithKeys()
         let request = CurlRequest(
-            target.url.appending(path: path, query: query),
+            target.url.appending(encodedPath: path, query: query),
             method: method,
             headers: headers.merging(extraHeaders) { _, extra in extra },
             body: body,
@@ -152,7 +152,9 @@ struct RemoteOptions: ParsableArguments {
         }
         let body = try? JSON.decode(ErrorBody.self, from: response.body)
         let reason = body?.errmsg ?? RemotePhrase.unexpectedResponse.translated
-        return CommandError(.failed, translated: "HTTP \(response.status): \(reason)")
+        var error = CommandError(.failed, translated: "HTTP \(response.status): \(reason)")
+        error.response = (response.status, response.body)
+        return error
     }
 
     private func nodeURL() throws(CommandError) -> HTTPURL {

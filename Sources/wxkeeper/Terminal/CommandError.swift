@@ -21,6 +21,8 @@ struct CommandError: Error {
     let status: Status
     /// The localized message.
     let message: String
+    /// The node's response, if that is the cause.
+    var response: (status: Int, body: [UInt8])?
 
     init(_ status: Status, _ phrase: Localized) {
         self.init(status, translated: phrase.translated)

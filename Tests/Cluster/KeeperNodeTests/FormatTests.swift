@@ -195,6 +195,8 @@ import Testing
         #"{"forcedRefreshEnded": {"client": "ops", "wasReplaced": true}}"#,
         #"{"loggedIn": {"client": "ops"}}"#,
         #"{"secretReplaced": {}}"#,
+        #"{"changed": {"_0": {"suspendedClient": {"_0": "shop"}}, "by": "ops"}}"#,
+        #"{"changed": {"_0": {"resumedClient": {"_0": "shop"}}, "by": "ops"}}"#,
         #"{"mayHaveChanged": {"_0": {"addedApp": {"_0": "wx1"}}, "by": "ops"}}"#,
     ])
     func `the history entry format is stable`(event: String) throws {

@@ -102,7 +102,8 @@ import Testing
         let first = try fixture.make(.putClient("shop").requiring(.isNew)).entries[0].header.version.description
 
         #expect(fixture.outcome(of: try .putClient("shop").requiring(.isNew)) == "preconditionFailed")
-        #expect(fixture.outcome(of: try .putClient("shop").requiring(.hasVersion(oneOf: [first]))) == "accepted")
+        let edit = try ChangeRequest.putClient("shop", #"{"apps":[]}"#)
+        #expect(fixture.outcome(of: edit.requiring(.hasVersion(oneOf: [first]))) == "accepted")
         #expect(fixture.outcome(of: .revoke("shop").requiring(.hasVersion(oneOf: [first]))) == "preconditionFailed")
     }
 

@@ -47,6 +47,21 @@ import Testing
         #expect(node.previousTokens(of: "wx1") == ["old": 9])
     }
 
+    @Test mutating func `a suspension holds until it has an end`() throws {
+        let name = #"{"suspension":{"_0":"1000-7","ofClient":"filed"}}"#
+        try merge(name, #""end":null"#)
+        #expect(node.isSuspended("filed"))
+
+        try merge(name, #""end":9"#)
+        #expect(!node.isSuspended("filed"))
+    }
+
+    @Test mutating func `a client's last day is read in UTC`() throws {
+        try merge(#"{"item":{"_0":{"client":{"_0":"shop"}}}}"#, #""settings":{"apps":"all","until":"1970-01-02"}"#)
+
+        #expect(node.directory.client(id: "shop")?.expiry == 2 * 86_400)
+    }
+
     @Test func `the digest of an entry is the same in every version`() {
         #expect(RegistryDigest.hash(of: Array("abc".utf8)) == 0xba78_16bf_8f01_cfea)
     }

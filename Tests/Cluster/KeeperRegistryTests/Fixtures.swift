@@ -44,6 +44,14 @@ extension ChangeRequest {
         ChangeRequest(.revokeClient(id))
     }
 
+    static func suspend(_ id: String) -> ChangeRequest {
+        ChangeRequest(.suspendClient(id))
+    }
+
+    static func resume(_ id: String) -> ChangeRequest {
+        ChangeRequest(.resumeClient(id))
+    }
+
     static func putApp(_ id: String, _ json: String = #"{"secret":"\#(appSecret)"}"#) throws -> ChangeRequest {
         ChangeRequest(.putApp(AppID(id), try settings(json)))
     }
@@ -154,6 +162,10 @@ struct TestRegistry {
             if case .invalid(let problems) = error { return problems }
         }
         return []
+    }
+
+    func isSuspended(_ id: String) -> Bool {
+        directory.client(id: id)?.isSuspended == true
     }
 
     func accepts(_ key: String) -> Bool {

@@ -23,6 +23,22 @@ import Testing
         #expect(history.revoked.isDisjoint(with: history.nodes[0].grants))
         #expect(!history.revoked.isEmpty)
     }
+
+    @Test(arguments: 1...(isLongRun ? 2000 : 60 as UInt64))
+    func `a suspension holds on every node until a resume that has seen it, and then never again`(seed: UInt64) throws {
+        var history = try RandomHistory(seed: seed, suspendsClients: true)
+        for _ in 1...80 {
+            try history.step()
+            try history.requireNothingRestored()
+        }
+
+        history.heal()
+
+        #expect(Set(history.nodes.map(\.summary)).count == 1)
+        let clients = history.nodes[0].directory.configuration.clients
+        let expected = Set(history.openSuspensions.values).intersection(clients.map(\.id))
+        #expect(Set(clients.filter(\.isSuspended).map(\.id)) == expected)
+    }
 }
 
 /// Three nodes with skewed clocks make random changes, while they lose Redis and each other, and Redis is emptied.
@@ -33,6 +49,10 @@ private struct RandomHistory {
     /// The key digests and subscriber destinations that any change has taken away.
     private(set) var revoked: Set<String> = []
 
+    /// The client of each suspension that no resume has seen, by the hash of its entry.
+    private(set) var openSuspensions: [UInt64: String] = [:]
+
+    private let suspendsClients: Bool
     private var random: SplitMix64
     private var redis: [RegistryEntry] = []
     /// Every key ever issued, since a thief tries the revoked ones too.
@@ -41,7 +61,8 @@ private struct RandomHistory {
     private var dropped: [Set<String>] = [[], [], []]
     private var granted: [Set<String>] = [[], [], []]
 
-    init(seed: UInt64) throws {
+    init(seed: UInt64, suspendsClients: Bool = false) throws {
+        self.suspendsClients = suspendsClients
         random = SplitMix64(seed: seed)
         for _ in 1...3 {
             var node = try TestRegistry()
@@ -98,6 +119,8 @@ private struct RandomHistory {
 
     private mutating func randomRequest(at index: Int) throws -> ChangeRequest {
         let client = pick(from: Self.clients)
+        if suspendsClients, Bool.random(using: &random) { return pick(from: [.suspend(client), .resume(client)]) }
+
         let subscriber = pick(from: ["a", "b"])
         let current = nodes[index].directory.app(id: "wx1")?.subscribers.map(\.id.name) ?? []
         let others = current.filter { $0 != subscriber }.map(JSON.quoted)
@@ -124,12 +147,26 @@ private struct RandomHistory {
         if change.effect != .keepsAccess {
             revoked.formUnion(nodes[index].grants.subtracting(node.grants))
         }
+        trackSuspensions(in: change, madeAt: nodes[index])
         if let key = change.key?.reveal(), case .client(let client) = request.item {
             try #require(node.accepts(key))
             keys.append((client, key))
         }
         nodes[index] = node
         synchronize(index)
+    }
+
+    private mutating func trackSuspensions(in change: Change, madeAt node: TestRegistry) {
+        switch change.summary {
+        case .suspendedClient(let client) where !change.isIdle:
+            openSuspensions[change.entries[0].hash] = client
+        case .resumedClient(let client), .addedClient(let client):
+            for entry in node.registry.entries.values where openSuspensions[entry.hash] == client {
+                openSuspensions[entry.hash] = nil
+            }
+        default:
+            break
+        }
     }
 
     private mutating func synchronize(_ index: Int) {

@@ -8,6 +8,8 @@ package enum DirectoryChange: Hashable, Codable, Sendable {
     /// The client's previous keys remain valid for `grace`.
     case rotatedKey(ofClient: String, grace: Duration)
     case revokedClient(String)
+    case suspendedClient(String)
+    case resumedClient(String)
 
     case addedApp(AppID)
     /// `keys` are the names of the settings that have changed, such as `secret`.
@@ -25,7 +27,7 @@ package enum DirectoryChange: Hashable, Codable, Sendable {
     package var app: AppID? {
         switch self {
         case .addedApp(let id), .editedApp(let id, _), .removedApp(let id), .setCallbackGrace(let id, _): id
-        case .addedClient, .editedClient, .rotatedKey, .revokedClient: nil
+        case .addedClient, .editedClient, .rotatedKey, .revokedClient, .suspendedClient, .resumedClient: nil
         case .addedSubscriber(_, let id, _), .redirectedSubscriber(_, let id, _), .removedSubscriber(_, let id): id
         }
     }
@@ -34,6 +36,7 @@ package enum DirectoryChange: Hashable, Codable, Sendable {
     package var client: String? {
         switch self {
         case .addedClient(let id), .editedClient(let id, _), .rotatedKey(let id, _), .revokedClient(let id): id
+        case .suspendedClient(let id), .resumedClient(let id): id
         case .addedApp, .editedApp, .removedApp, .setCallbackGrace: nil
         case .addedSubscriber, .redirectedSubscriber, .removedSubscriber: nil
         }

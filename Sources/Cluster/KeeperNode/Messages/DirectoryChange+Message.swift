@@ -24,6 +24,10 @@ extension DirectoryChange {
             )
         case .revokedClient(let id):
             Localized(en: "\(author) revoked client \(id)", zh: "\(author) 吊销了客户端 \(id)")
+        case .suspendedClient(let id):
+            Localized(en: "\(author) suspended client \(id)", zh: "\(author) 暂停了客户端 \(id)")
+        case .resumedClient(let id):
+            Localized(en: "\(author) resumed client \(id)", zh: "\(author) 恢复了客户端 \(id)")
         case .addedApp(let id):
             Localized(en: "\(author) added app \(id)", zh: "\(author) 添加了应用 \(id)")
         case .editedApp(let id, keys: ["secret"]):

@@ -142,8 +142,8 @@ extension Message {
         code: "admin-key-required",
         severity: .info,
         summary: Localized(
-            en: "a console session is not enough to add, edit or revoke an admin, or to rotate its key",
-            zh: "添加、修改、吊销管理员或更换管理员密钥，需要再次验证身份"
+            en: "a console session is not enough to add, edit, suspend or revoke an admin, or to rotate its key",
+            zh: "添加、修改、暂停、吊销管理员或更换管理员密钥，需要再次验证身份"
         ),
         advice: Localized(
             en: "enter your admin key again, or send it as `Authorization: Bearer KEY`",
@@ -158,10 +158,32 @@ extension Message {
             summary: Localized(en: "\(item) is the last admin", zh: "\(item) 是最后一个管理员"),
             advice: Localized(
                 en: """
-                    add another admin first, or use --force (?force=true); without an admin, you can only add one in \
-                    the configuration file
+                    first add another admin, who is not suspended and has no until date, or use --force \
+                    (?force=true); without an admin, you can only add one in the configuration file
                     """,
-                zh: "请先添加另一个管理员。确需操作请加 --force（?force=true），之后只能通过配置文件恢复管理员"
+                zh: "请先添加另一个长期有效且未被暂停的管理员。确需操作请加 --force（?force=true），之后只能通过配置文件恢复管理员"
+            )
+        )
+    }
+
+    static let keyTaken = Message(
+        code: "key-taken",
+        severity: .info,
+        summary: Localized(
+            en: "the key with this hash belongs to another client, or has been revoked or rotated",
+            zh: "该哈希对应的密钥已被其他客户端使用，或者已被吊销、更换"
+        ),
+        advice: Localized(en: "generate a new key", zh: "请重新生成一个密钥")
+    )
+
+    static func keyDiffers(_ item: DirectoryItem) -> Message {
+        Message(
+            code: "key-differs",
+            severity: .info,
+            summary: Localized(en: "\(item) already has a different key", zh: "\(item) 当前的密钥与该哈希不符"),
+            advice: Localized(
+                en: "omit the hash to keep that key. To use the new one, revoke the client and add it again",
+                zh: "如要保留现有密钥，请去掉哈希；如要改用新密钥，请先吊销该客户端再重新添加"
             )
         )
     }

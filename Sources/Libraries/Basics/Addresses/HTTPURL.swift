@@ -40,12 +40,17 @@ package struct HTTPURL: Hashable, Sendable, CustomStringConvertible, CustomRefle
 
     /// Returns a URL with the given path and query items percent-encoded and appended.
     package func appending(path: String = "", query: [(name: String, value: String)] = []) -> HTTPURL {
+        appending(encodedPath: path.percentEncoded(keeping: "/"), query: query)
+    }
+
+    /// Like `appending(path:query:)`, for a path that is already percent-encoded.
+    package func appending(encodedPath path: String, query: [(name: String, value: String)] = []) -> HTTPURL {
         var url = self
 
         if url.path.hasSuffix("/"), path.hasPrefix("/") {
             url.path.removeLast()
         }
-        url.path += path.percentEncoded(keeping: "/")
+        url.path += path
 
         if !query.isEmpty {
             let earlierFields = url.query.map { $0 + "&" } ?? ""

@@ -20,6 +20,7 @@ extension Requester {
         guard let client = latest.clientOrAppSecretHolder(id: id),
             client.keys.contains(where: { $0.digest == digest && !$0.hasExpired })
         else { return APIError(.unauthorized, .keyUnknown) }
+        if let inactivity = client.inactivity { return inactivity }
 
         guard latest !== directory, let accepted = directory.clientOrAppSecretHolder(id: id) else { return nil }
         if let session = attribution.session.withLock({ $0 }), latest.hasEnded(session) { return .keyMissing }

@@ -121,8 +121,8 @@ package struct Requester: Sendable {
     /// - `CallerAuthenticator`, for a pass or a key in a gateway call or on WeChat's ticket paths.
     ///
     /// Keyless calls, and ticket reads that use the app's real token, have no client and never get here.
-    /// - Throws: 403 unless the client's `from` setting allows the caller's address, or the `revocation` if there is
-    ///   one.
+    /// - Throws: 403 if the client is suspended or has expired, or its `from` setting excludes the caller's address.
+    ///   Also the `revocation`, if there is one.
     package func accept(as holder: Directory.KeyHolder) throws(APIError) {
         let client = holder.client
         // Most clients have no `from` setting, so skip the cost of resolving the address.
@@ -135,6 +135,7 @@ package struct Requester: Sendable {
             details.client = client.id
             details.keyDigest = holder.key.digest
         }
+        if let inactivity = client.inactivity { throw inactivity }
         // A key in the body may arrive long after the `directory` snapshot was taken.
         if currentDirectory.value !== directory {
             try confirmAccess()

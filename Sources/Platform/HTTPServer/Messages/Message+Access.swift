@@ -50,6 +50,31 @@ extension Message {
         )
     }
 
+    static func clientSuspended(client: String) -> Message {
+        Message(
+            code: "client-suspended",
+            severity: .warning,
+            summary: Localized(en: "client \(client) is suspended", zh: "客户端 \(client) 已被暂停"),
+            advice: Localized(
+                en: "an admin can let it work again with `wxkeeper client resume \(client)`",
+                zh: "如需恢复，请管理员执行 `wxkeeper client resume \(client)`"
+            )
+        )
+    }
+
+    static func clientExpired(client: String, lastDay: String) -> Message {
+        Message(
+            code: "client-expired",
+            severity: .warning,
+            summary: Localized(
+                en: "client \(client) expired at the end of \(lastDay) (UTC)",
+                zh: "客户端 \(client) 已过期，有效期至 \(lastDay)（UTC）"
+            ),
+            advice: Localized(en: "stop the program, or set a later date", zh: "请停掉该程序，或延长有效期")
+                + .howToChange(client: client, option: "--until")
+        )
+    }
+
     package static func permissionsChanged(client: String) -> Message {
         Message(
             code: "permissions-changed",

@@ -28,6 +28,11 @@ package struct RouteContext: RequestContext {
     /// The app or client name from the `{name}` path parameter.
     package var name: String { (parameters.get("name") ?? "").printable(limit: 200) }
 
+    /// The name as the caller meant it, for a request that creates it, so that an error can quote an invalid one.
+    ///
+    /// It may contain any character. Validate it before use.
+    package var decodedName: String { name.percentDecoded }
+
     package func requireClient() throws(APIError) -> Client {
         guard let client else { throw .keyMissing }
         return client

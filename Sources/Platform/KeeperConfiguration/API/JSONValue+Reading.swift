@@ -139,7 +139,7 @@ extension JSONValue {
 }
 
 extension Reader {
-    fileprivate static func forAPI() -> Reader {
+    static func forAPI() -> Reader {
         let reader = Reader([], file: nil, directory: ".", environment: [:])
         reader.isFromAPI = true
         return reader

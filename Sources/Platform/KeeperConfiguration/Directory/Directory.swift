@@ -16,6 +16,13 @@ package final class Directory: Sendable {
             self.client = client
             self.key = key
         }
+
+        /// Decides in the same way on every node who owns a key that two clients have.
+        ///
+        /// The API rejects a duplicate, but a file may gain one later. The file wins, and otherwise the older key.
+        fileprivate func precedes(_ other: KeyHolder) -> Bool {
+            (key.createdAt ?? 0, client.id) < (other.key.createdAt ?? 0, other.client.id)
+        }
     }
 
     /// Why a client cannot use the app that it asked for.
@@ -48,7 +55,8 @@ package final class Directory: Sendable {
     private let clientsByID: [String: Client]
     private let appIndicesByID: [String: Int]
     private let appIndicesByCorporation: [String: [Int]]
-    private let networksByPermission: [Client.Permission: Set<Network>]
+    /// The networks of each permission's clients, and the Unix time at which the last of those clients expires.
+    private let networksByPermission: [Client.Permission: [Network: Int]]
 
     package init(
         _ configuration: Configuration,
@@ -59,18 +67,21 @@ package final class Directory: Sendable {
     ) {
         var holdersByDigest: [[UInt8]: KeyHolder] = [:]
         var clientsByID: [String: Client] = [:]
-        var networksByPermission: [Client.Permission: Set<Network>] = [:]
+        var networksByPermission: [Client.Permission: [Network: Int]] = [:]
         for client in configuration.clients {
             clientsByID[client.id] = client
             for key in client.keys {
-                holdersByDigest[key.digest] = KeyHolder(client: client, key: key)
+                let holder = KeyHolder(client: client, key: key)
+                if holdersByDigest[key.digest]?.precedes(holder) == true { continue }
+                holdersByDigest[key.digest] = holder
             }
-            // The addresses of a revoked client no longer authorize keyless calls.
-            if client.keys.allSatisfy(\.hasExpired) { continue }
+            // The addresses of a revoked or suspended client do not authorize keyless calls.
+            if client.isSuspended || client.keys.allSatisfy(\.hasExpired) { continue }
             let networks = client.networks.isEmpty ? Network.allPrivate : client.networks
             // `admin` does not count here. Nearly every node has an admin, which would open keyless calls by default.
             for permission in client.permissions {
-                networksByPermission[permission, default: []].formUnion(networks)
+                let ends = networks.map { ($0, client.expiry ?? .max) }
+                networksByPermission[permission, default: [:]].merge(ends, uniquingKeysWith: max)
             }
         }
 
@@ -187,7 +198,9 @@ package final class Directory: Sendable {
     ///
     /// A client without that setting matches any private address.
     package func hasClient(at address: IPAddress, with permission: Client.Permission) -> Bool {
-        networksByPermission[permission, default: []].contains { $0.contains(address) }
+        networksByPermission[permission, default: [:]].contains { network, end in
+            network.contains(address) && Date.now.unixSeconds < end
+        }
     }
 }
 

@@ -166,8 +166,8 @@ extension Allowed {
     package static let secretAsText = Allowed(en: "the secret itself, as a string", zh: "字符串形式的 AppSecret")
 
     package static let keyDigest = Allowed(
-        en: "the 64 hex digits printed by `wxkeeper keygen`",
-        zh: "`wxkeeper keygen` 输出的 64 位十六进制数"
+        en: "the key's SHA-256 in 64 hex digits, as `wxkeeper keygen` prints it",
+        zh: "密钥的 SHA-256，即 `wxkeeper keygen` 输出的 64 位十六进制数"
     )
 
     // MARK: Files and certificates

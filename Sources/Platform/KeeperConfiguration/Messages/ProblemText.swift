@@ -33,6 +33,21 @@ extension ProblemText {
         zh: "未设置；请设置该环境变量，或用 --config 指定配置文件"
     )
 
+    static let suspendedIsReadOnly = ProblemText(
+        en: "read-only. Use `wxkeeper client suspend` or `resume` (POST /admin/clients/ID/suspend or /resume)",
+        zh: "只读字段；请用 `wxkeeper client suspend` 或 `resume`（POST /admin/clients/ID/suspend 或 /resume）"
+    )
+
+    static let keyMustBeHash = ProblemText(
+        en: #"only the key's hash is accepted, as {"sha256": "HASH"} (--key-sha256). Omit it to have a key generated"#,
+        zh: #"只接受密钥的哈希，格式为 {"sha256": "HASH"}（--key-sha256）；不填则自动生成密钥"#
+    )
+
+    static let hashOfEmptyKey = ProblemText(
+        en: "this is the hash of an empty key. Check the command that reads the key",
+        zh: "这是空字符串的哈希，请检查读取密钥的命令"
+    )
+
     static let secretRequiredForKind = ProblemText(
         en: "required when the kind changes. Enter the secret again (on the command line, with --secret-file)",
         zh: "修改应用类型时必须重新填写 AppSecret（命令行请加 --secret-file）"

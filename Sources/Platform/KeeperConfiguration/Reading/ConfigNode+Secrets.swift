@@ -29,12 +29,15 @@ extension ConfigNode {
     func keyDigest() -> [UInt8]? {
         if !isFromVariable {
             guard let source = onlyKey(of: ["sha256"] + Self.secretSources) else { return nil }
-            if source == "sha256" {
-                return key("sha256").read(.keyDigest) { $0.utf8.count == 64 ? [UInt8](hex: $0) : nil }
-            }
+            if source == "sha256" { return key("sha256").sha256() }
         }
         guard let clientKey = secret() else { return nil }
         return Crypto.sha256(clientKey.reveal().utf8)
+    }
+
+    /// Reads a SHA-256 digest in hexadecimal.
+    func sha256() -> [UInt8]? {
+        read(.keyDigest) { $0.utf8.count == 64 ? [UInt8](hex: $0) : nil }
     }
 
     /// Reads a URL that may contain a password.

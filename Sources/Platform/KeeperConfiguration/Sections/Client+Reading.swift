@@ -30,7 +30,7 @@ extension Client {
 
     /// Reads one client.
     ///
-    /// A client from the API has no keys yet, because the node generates them.
+    /// A client from the API has no keys yet, because the registry keeps them apart from its settings.
     ///
     /// - Parameters:
     ///   - section: The client's settings.
@@ -61,6 +61,7 @@ extension Client {
         }
 
         networks = section.key("from").networks(mayBeEmpty: false)
+        expiry = section.key("until").notBlank.endOfDay()
 
         limits.reads = section.key("limits").key("reads").notBlank.rate()
         limits.reports = section.key("limits").key("reports").notBlank.rate() ?? limits.reports

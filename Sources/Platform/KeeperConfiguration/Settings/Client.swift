@@ -1,4 +1,5 @@
 package import Basics
+import FoundationEssentials
 package import KeeperCore
 
 /// A program or an operator that has a key, along with its permissions.
@@ -64,6 +65,12 @@ package struct Client: Sendable, Equatable {
     /// The networks that the client may connect from, or empty for any address.
     package var networks: [Network] = []
     package var limits = Limits()
+    /// When all of the client's keys stop working, in Unix seconds: the end of its `until` day.
+    package var expiry: Int?
+    /// Whether an admin has suspended the client.
+    ///
+    /// The registry sets this. It is not part of the client's definition.
+    package var isSuspended = false
 
     /// Creates the client for `WXKEEPER_CLIENT_KEY`, which has the `token` role.
     package init(defaultKey key: Secret) {
@@ -81,6 +88,17 @@ package struct Client: Sendable, Equatable {
         keys = [Key(digest: Crypto.sha256(key.reveal().utf8))]
         self.apps = apps
         self.permissions = permissions
+    }
+
+    /// The last day on which the client works, in UTC, such as `2027-01-31`.
+    package var lastDay: String? {
+        expiry.map { String(Date(unixSeconds: $0 - 1).rfc3339().prefix { $0 != "T" }) }
+    }
+
+    /// Whether the client is neither suspended nor past its last day at `time`, in Unix seconds.
+    package func isActive(at time: Int) -> Bool {
+        guard let expiry else { return !isSuspended }
+        return !isSuspended && time < expiry
     }
 
     package func can(_ permission: Permission) -> Bool {
@@ -139,6 +157,8 @@ extension Client {
         settings["calls"] = JSONValue(nonEmpty: calls)
         settings["from"] = JSONValue(nonEmpty: networks.map(\.description))
         settings["limits"] = limits.settings
+        settings["until"] = lastDay.map(JSONValue.text)
+        settings["suspended"] = isSuspended ? .text("true") : nil
         return .mapping(settings)
     }
 }

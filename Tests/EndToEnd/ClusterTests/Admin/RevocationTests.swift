@@ -29,6 +29,46 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a suspension without Redis stops keys, passes and sessions on every node until a resume`() async throws
+    {
+        try await withCluster { cluster in
+            let loot = try await Loot(in: cluster)
+            try await cluster.begin(.redisDown)
+
+            for client in ["shop", "ops"] {
+                try await cluster.admin(0).run("client", "suspend", client).checked()
+            }
+
+            #expect(try await loot.working() == cluster.nodes.map { "subscriber on \($0.name)" })
+            let rejection = try await cluster.nodes[2].http.using(key: loot.adminKey).get("/status")
+            #expect(rejection.status == 403 && rejection.text.contains("client ops is suspended"))
+            #expect(try await cluster.admin(1).send("POST", "/admin/clients/ops/resume").status == 503)
+
+            try await cluster.redis.start()
+            try await eventually(cluster.admin(1), shows: #""accepts_changes":true"#)
+            for client in ["shop", "ops"] {
+                try await cluster.admin(1).run("client", "resume", client).checked()
+            }
+            try await eventually("everything works again") { try await loot.working() == loot.everything }
+        }
+    }
+
+    @Test func `a suspension fails for as long as a member is pending, even if it is repeated`() async throws {
+        try await withCluster { cluster in
+            try await cluster.waitForHeartbeats()
+            await cluster.nodes[2].kill()
+
+            for _ in 1...2 {
+                let suspension = try await cluster.admin(0).run("client", "suspend", "lab")
+                #expect(suspension.terminationStatus == .exited(1))
+                #expect(suspension.errors.contains("not yet confirmed by c"))
+            }
+
+            try await cluster.nodes[2].start()
+            #expect(try await cluster.nodes[2].http.get("/token").status == 403)
+        }
+    }
+
     @Test func `a revocation without Redis is written back, and reaches a node that has lost its disk`() async throws {
         try await withCluster { cluster in
             try await cluster.waitForHeartbeats()
@@ -214,16 +254,21 @@ private struct Loot {
         var working: [String] = []
         for (index, node) in cluster.nodes.enumerated() {
             let results = [
-                "admin": try await node.http.using(key: adminKey).get("/status").status != 401,
-                "key": try await node.http.using(key: key).get("/token").status != 401,
-                "pass": try await node.http.get("/cgi-bin/getcallbackip?access_token=\(pass)")["errcode"] != "42001",
-                "session": try await session.send("GET", "/status", to: node).status != 401,
+                "admin": try await node.http.using(key: adminKey).get("/status").isAdmitted,
+                "key": try await node.http.using(key: key).get("/token").isAdmitted,
+                "pass": try await node.http.get("/cgi-bin/getcallbackip?access_token=\(pass)").isAdmitted,
+                "session": try await session.send("GET", "/status", to: node).isAdmitted,
                 "subscriber": try await cluster.admin(index).get("/admin/apps/\(Self.app)").text.contains("spy"),
             ]
             working += results.filter(\.value).keys.sorted().map { "\($0) on \(node.name)" }
         }
         return working
     }
+}
+
+extension CurlResponse {
+    /// Whether the node accepted the request's key, pass or session.
+    fileprivate var isAdmitted: Bool { !["401", "403", "42001", "48001"].contains(self["errcode"]) }
 }
 
 /// A login to the console, which sends no key.

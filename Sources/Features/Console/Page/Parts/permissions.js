@@ -23,7 +23,7 @@ export function canEdit() {
   return status.can_admin && status.accepts_changes && isStatusCurrent();
 }
 
-/** Revoking a key and removing a subscriber need no Redis. */
+/** Revoking a key, suspending a client and removing a subscriber need no Redis. */
 export function canRevoke() {
   return canEdit() || (status.can_admin && status.accepts_revocations && isStatusCurrent());
 }
@@ -39,8 +39,9 @@ export function readOnlyNote() {
   }
   if (canRevoke()) {
     return element("p.aside", t(
-      "This node cannot reach Redis. You can still revoke a client, replace its key at once, or remove a subscriber.",
-      "本节点连不上 Redis，目前只能吊销客户端、立即更换密钥和取消订阅。",
+      "This node cannot reach Redis. You can still suspend or revoke a client, replace its key at once, "
+        + "or remove a subscriber.",
+      "本节点连不上 Redis，目前只能暂停或吊销客户端、立即更换密钥和取消订阅。",
     ));
   }
   return element("p.aside", t(

@@ -1,4 +1,4 @@
-// Adding, editing and revoking a client, and rotating its key.
+// Adding, editing, suspending and revoking a client, and rotating its key.
 
 import {
   addEntry, adminPath, advancedFields, choiceField, editEntry, fieldError, listField, listValue, requiredName,
@@ -31,16 +31,19 @@ export function showAddClient() {
   const defaults = { apps: [], can: ROLES.token };
   async function submit(values) {
     const id = requiredName(values, "id");
-    const settings = clientSettings(values, defaults);
+    const hash = textValue(values, "key.sha256");
+    const settings = { ...clientSettings(values, defaults), key: hash ? { sha256: hash } : undefined };
     const client = await withAdminKey(values, headers => addEntry(adminPath("clients", id), "id", settings, headers));
     location.hash = href("clients", id);
-    showNewKey(t(`Added ${id}`, `已添加 ${id}`), client);
+    const title = t(`Added ${id}`, `已添加 ${id}`);
+    if (client.key) showNewKey(title, client);
+    else showOutcome(title, t("It uses the key whose hash you entered.", "该客户端使用你自备的密钥。"), client);
   }
   const hint = t("One client for each program, such as shop-backend.", "建议每个程序单独建一个，例如 shop-backend。");
   showForm({
     title: t("Add a client", "添加客户端"),
     submitLabel: t("Add client", "添加"),
-    content: [textField("id", t("Name", "名称"), hint), clientFields(defaults)],
+    content: [textField("id", t("Name", "名称"), hint), clientFields(defaults, keyHashField())],
     onChange: form => updateClientFields(form, defaults),
     submit,
   });
@@ -50,11 +53,14 @@ export function showEditClient(client) {
   async function submit(values, isForced) {
     const path = adminPath("clients", client.id, isForced);
     const settings = clientSettings(values, client);
-    // The form shows the default limits too. Sending them back would record a spurious change in the history.
+    // The form shows the default limits too. Sending them back would list them as changed in the history.
     const keepsLimits = LIMIT_NAMES.every(name => settings.limits[name] === (client.limits[name] ?? null));
     if (keepsLimits) delete settings.limits;
     const receipt = await withAdminKey(values, headers => editEntry(path, client, settings, headers));
-    showOutcome(t(`Saved ${client.id}`, `已保存 ${client.id}`), t("Its key stays the same.", "密钥保持不变。"), receipt);
+    const title = receipt.changed === false
+      ? t(`${client.id} is unchanged`, `${client.id} 没有变化`)
+      : t(`Saved ${client.id}`, `已保存 ${client.id}`);
+    showOutcome(title, t("Its key stays the same.", "密钥保持不变。"), receipt);
   }
   showForm({
     title: t(`Edit ${client.id}`, `编辑 ${client.id}`),
@@ -63,6 +69,11 @@ export function showEditClient(client) {
     onChange: form => updateClientFields(form, client),
     submit,
   });
+}
+
+function keyHashField() {
+  const hint = t("To use a key from your secret store. Leave empty to generate one.", "使用自备的密钥时填写；留空则自动生成密钥。");
+  return textField("key.sha256", t("SHA-256 of your own key", "自备密钥的 SHA-256"), hint);
 }
 
 function adminKeyField() {
@@ -90,7 +101,7 @@ function roleOf(permissions) {
   return Object.keys(ROLES).find(role => matches(ROLES[role])) ?? "custom";
 }
 
-function clientFields(client) {
+function clientFields(client, keyField) {
   const roles = [
     ["token", t("Token", "获取 token"), t("Calls WeChat directly", "程序自己调用微信")],
     ["gateway", t("Gateway", "走网关"), t("Calls via wxkeeper", "由 wxkeeper 转发")],
@@ -107,7 +118,7 @@ function clientFields(client) {
     choiceField("radio", "scope", t("Apps", "可访问的应用"), scopes, [hasAllApps ? "all" : "some"]),
     appsField(Array.isArray(client.apps) ? client.apps : []),
     adminKeyField(),
-    restrictionFields(client),
+    restrictionFields(client, keyField),
   ];
 }
 
@@ -127,7 +138,7 @@ function appsField(chosen) {
   return choiceField("checkbox", "apps", label, choices, chosen, hint);
 }
 
-function restrictionFields({ calls, from, limits = {} }) {
+function restrictionFields({ calls, from, until, limits = {} }, keyField) {
   const limitLabels = {
     reads: t("Reads per node", "单节点读取上限"),
     reports: t("Reports per node", "单节点上报上限"),
@@ -140,11 +151,14 @@ function restrictionFields({ calls, from, limits = {} }) {
   });
   const pathsHint = t("Prefixes, separated by commas. Leave empty to allow all.", "路径前缀，用逗号分隔；留空表示不限。");
   const fromHint = t("Addresses or networks. Leave empty to allow all.", "IP 或网段，用逗号分隔；留空表示不限。");
+  const untilHint = t("In UTC. Leave empty if it does not expire.", "按 UTC 计算；留空表示长期有效。");
   return advancedFields(
-    calls || from || limits.reads || limits.calls,
+    calls || from || until || limits.reads || limits.calls,
     listField("calls", t("Allowed paths", "允许的接口"), pathsHint, calls, "/cgi-bin/message/"),
     listField("from", t("Allowed addresses", "允许的来源地址"), fromHint, from, "10.0.0.0/24"),
+    textField("until", t("Last day", "有效期至"), untilHint, { type: "date", value: until }),
     element("div.field-row", limitFields),
+    keyField,
   );
 }
 
@@ -218,6 +232,7 @@ function clientSettings(values, client) {
     apps,
     calls: listValue(values, "calls"),
     from: listValue(values, "from"),
+    until: textValue(values, "until"),
     limits: Object.fromEntries(rates),
   };
 }
@@ -260,6 +275,51 @@ export function showRotateKey(client) {
       ownKeyWarning(client),
     ],
     onChange: form => showField(form, "grace", form.elements.period.value === "custom"),
+    submit,
+  });
+}
+
+export function showSuspendClient(client) {
+  async function submit(values, isForced) {
+    const path = `${adminPath("clients", client.id)}/suspend${isForced ? "?force=true" : ""}`;
+    const receipt = await withAdminKey(values, headers => request("POST", path, {}, headers));
+    const text = receipt.pending.length > 0
+      ? t("It may still work on some nodes.", "它在部分节点上可能仍然可用。")
+      : t("Its requests are rejected until you resume it.", "恢复之前，它的请求都会被拒绝。");
+    showOutcome(t(`Suspended ${client.id}`, `已暂停 ${client.id}`), text, receipt);
+  }
+  showForm({
+    title: t(`Suspend ${client.id}?`, `暂停 ${client.id}？`),
+    submitLabel: t("Suspend", "暂停"),
+    isDangerous: true,
+    content: [
+      element("p", t(
+        "Its keys and passes stop working until you resume it. A real token that it already has keeps working at WeChat.",
+        "恢复之前，它的密钥和通行证都不能使用。已经拿到的真实 token 仍然可以直接调用微信。",
+      )),
+      client.id === status.client && notice("warning", t(
+        "You are logged in as this client. Only another admin can resume it.",
+        "你正以这个客户端的身份登录，暂停后只能由其他管理员恢复。",
+      )),
+      client.can.includes("admin") && adminKeyField(),
+    ],
+    submit,
+  });
+}
+
+export function showResumeClient(client) {
+  async function submit(values) {
+    const path = `${adminPath("clients", client.id)}/resume`;
+    const receipt = await withAdminKey(values, headers => request("POST", path, {}, headers));
+    showOutcome(t(`Resumed ${client.id}`, `已恢复 ${client.id}`), t("Its key stays the same.", "密钥保持不变。"), receipt);
+  }
+  showForm({
+    title: t(`Resume ${client.id}?`, `恢复 ${client.id}？`),
+    submitLabel: t("Resume", "恢复"),
+    content: [
+      element("p", t("Its keys and passes will work again.", "它的密钥和通行证将重新生效。")),
+      client.can.includes("admin") && adminKeyField(),
+    ],
     submit,
   });
 }

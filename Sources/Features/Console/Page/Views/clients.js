@@ -14,7 +14,9 @@ import {
   badge, button, card, choiceFilter, code, descriptionList, empty, filterText, link, loaded, notice, paginate, small,
   table, textFilter, viewHeader,
 } from "../Parts/widgets.js";
-import { showAddClient, showEditClient, showRevokeClient, showRotateKey } from "./clientForms.js";
+import {
+  showAddClient, showEditClient, showResumeClient, showRevokeClient, showRotateKey, showSuspendClient,
+} from "./clientForms.js";
 import {
   hasValidKey, isKeyUsageUnknown, keyExpiry, keyTable, keyUses, lastUse, oldKeyUses, unusedLabel,
 } from "./keys.js";
@@ -139,6 +141,7 @@ function clientNameCell(client) {
     link(href("clients", client.id), element("b", client.id)),
     " ",
     client.usesOldKey && badge("warning", t("Old key in use", "旧密钥仍在使用")),
+    client.suspended && badge("warning", t("Suspended", "已暂停")),
     !hasValidKey(client) && badge("", t("No valid key", "密钥已失效")),
     client.id === status.client && badge("", t("You", "当前登录")),
     issuers(client).length > 0 && small(t("Key issued by ", "密钥创建人："), formatList(issuers(client))),
@@ -162,6 +165,7 @@ export function clientView(id) {
   const isEditable = client?.source === "api" && canEdit();
   const isRotatable = client?.source === "api" && canRevoke();
   const isRevocable = client && canRevoke() && (isRotatable || hasValidKey(client));
+  const isSuspendable = client && !client.suspended && canRevoke() && hasValidKey(client);
   const header = viewHeader(
     id,
     [link(href("clients"), t("Clients", "客户端")), " / ", id],
@@ -169,10 +173,16 @@ export function clientView(id) {
     element("a.button", { href: href("audit", null, { client: id }) }, t("View audit trail", "查看操作记录")),
     isEditable && button(t("Edit", "编辑"), () => showEditClient(client)),
     isRotatable && button(t("Rotate key", "更换密钥"), () => showRotateKey(client)),
+    isSuspendable && button(t("Suspend", "暂停"), () => showSuspendClient(client)),
+    client?.suspended && canEdit() && button(t("Resume", "恢复"), () => showResumeClient(client)),
     isRevocable && button(t("Revoke", "吊销"), () => showRevokeClient(client), "risky"),
   );
   return [
     header,
+    client?.suspended && notice("warning", { id: "suspended" }, t(
+      "This client is suspended, so all its requests are rejected.",
+      "该客户端已暂停，它的所有请求都会被拒绝。",
+    )),
     card("keys", t("Keys", "密钥"), null, loaded(settings, keyTable)),
     usageCard({ client: id }),
     client && card("settings", t("Settings", "配置"), null, clientDetails(client), editingHint(client, "clients")),
@@ -186,6 +196,7 @@ function clientDetails(client) {
     [t("Apps", "应用"), appsOfClient(client, 100)],
     [t("Allowed paths", "允许的接口"), client.calls && formatList(client.calls)],
     [t("Allowed addresses", "允许的来源地址"), client.from ? formatList(client.from) : t("Any", "不限")],
+    [t("Last day (UTC)", "有效期至（UTC）"), client.until],
     [t("Limits per node", "单节点频率上限"), limits.length > 0 && formatList(limits)],
     sourceRow(client),
   );

@@ -1,5 +1,6 @@
 """Managing clients and their keys."""
 
+import hashlib
 import re
 import subprocess
 
@@ -46,6 +47,28 @@ def test_adds_edits_rotates_and_revokes_a_client(operator, cluster):
     operator.press("Revoke", "吊销")
     operator.confirm()
     assert [cluster.read_status(first_key), cluster.read_status(second_key)] == [401, 401]
+
+
+@both_operators
+def test_adds_a_client_with_its_own_key_and_suspends_it(operator, cluster):
+    key = "a-key-from-the-secret-store"
+    operator.open("clients")
+    operator.press("Add client", "添加客户端")
+    operator.enter({"id": "agency", "apps": "wxshop", "until": "2999-01-31"})
+    operator.enter({"key.sha256": hashlib.sha256(key.encode()).hexdigest()})
+    operator.check_no_overflow()
+    operator.confirm()
+    operator.expect_text("#settings", "2999-01-31")
+
+    operator.press("Suspend", "暂停")
+    operator.confirm()
+    operator.expect_text("#suspended", operator.localized("is suspended", "已暂停"))
+    operator.check_no_overflow()
+    assert cluster.read_status(key) == 403
+
+    operator.press("Resume", "恢复")
+    operator.confirm()
+    assert cluster.read_status(key) == 200
 
 
 def test_chooses_each_role(operator, cluster):

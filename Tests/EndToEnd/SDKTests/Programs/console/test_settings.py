@@ -12,7 +12,6 @@ NOT_IN_REQUEST_BODIES = {
     "apps[].publish[].key",
     "apps[].publish[].expires-key",
     "clients[].id",
-    "clients[].key",
     "clients[].key.until",
     "clients[].keys",
     "clients[].keys[].until",
@@ -72,8 +71,8 @@ def fill_in_the_client_form(operator):
     operator.press("Add client", "添加客户端")
     operator.enter({"id": "crm", "role": "gateway", "apps": "wxshop", "calls": "/cgi-bin/message/"})
     operator.enter({"from": "127.0.0.1", "limits.reads": "3/s", "limits.calls": "5/s", "limits.reports": "7/s"})
-    operator.submit()
-    operator.page.wait_for_selector("#new-key")
+    operator.enter({"until": "2999-01-31", "key.sha256": "a" * 64})
+    operator.confirm()
 
 
 def key_paths(value, path):
