@@ -417,8 +417,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             name: "CallLogTests",
             dependencies: [
                 "Alarms", "Basics", "CallLog", "KeeperConfiguration", "KeeperCore", "KeeperServer", "KeeperStore",
-                "Localization",
-                "RedisClient", "ServerFixtures", "Storage", "StoreFixtures", "TestSupport",
+                "Localization", "RedisClient", "ServerFixtures", "Storage", "StoreFixtures", "TestSupport",
             ]
         ),
         .testTarget(

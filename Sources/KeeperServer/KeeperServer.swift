@@ -73,6 +73,7 @@ package struct KeeperServer: Sendable {
         gateway = Gateway(
             tokens: tokens,
             authenticator: authenticator,
+            budgets: traffic.budgets,
             resources: resources,
             ownPaths: routes.filter { $0.audience != .sdk }.map(\.path) + [MetricsController.path]
         )

@@ -1324,7 +1324,14 @@ components:
         calls: { $ref: "#/components/schemas/Names" }
         from: { $ref: "#/components/schemas/Names" }
         until: { type: [string, "null"], format: date, description: "The last day on which the client works, in UTC." }
-        limits: { type: [object, "null"], additionalProperties: { type: [string, "null"], examples: [100/s] } }
+        limits:
+          type: [object, "null"]
+          properties:
+            daily-calls:
+              type: [string, integer, "null"]
+              examples: ["5000"]
+              description: Gateway calls on all nodes together, in one day in Beijing. A response has it as a string.
+          additionalProperties: { type: [string, "null"], examples: [100/s] }
     Client:
       allOf: [$ref: "#/components/schemas/Origin", $ref: "#/components/schemas/ClientSettings"]
       required: [id, apps, can, limits, keys]
@@ -1332,6 +1339,9 @@ components:
         id: { type: string }
         key: { type: string, description: Returned only by the request that created the key. }
         suspended: { type: boolean }
+        daily_calls_used:
+          type: integer
+          description: With `limits.daily-calls`, the calls that have counted today, as far as the node knows.
         keys: { type: array, items: { $ref: "#/components/schemas/Key" } }
     Key:
       type: object

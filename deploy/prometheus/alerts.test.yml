@@ -67,6 +67,7 @@ tests:
       - { series: 'wxkeeper_alarms{job="state-file",kind="state-file"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="quota-exceeded",kind="quota-exceeded"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="client-expiring",kind="client-expiring"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="daily-calls",kind="daily-calls"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="requests-failing",kind="requests-failing"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="call-log-failing",kind="call-log-failing"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="events-waiting",kind="events-waiting"}', values: '_x4 1x60' }
@@ -84,6 +85,7 @@ tests:
         exp_samples:
           - { labels: '{job="nodes-differ"}', value: 1 }
           - { labels: '{job="quota-exceeded"}', value: 1 }
+          - { labels: '{job="daily-calls"}', value: 1 }
           - { labels: '{job="client-expiring"}', value: 1 }
           - { labels: '{job="call-log-failing"}', value: 1 }
           - { labels: '{job="inbox-failing"}', value: 1 }
@@ -133,6 +135,7 @@ tests:
           - { labels: '{alertname="WxkeeperStateFile",job="state-file",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperQuotaExceeded",job="quota-exceeded",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperClientExpiring",job="client-expiring",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperDailyCalls",job="daily-calls",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperRequestsFailing",job="requests-failing",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperCallLogFailing",job="call-log-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperEventsWaiting",job="events-waiting",severity="warning"}', value: 1 }

@@ -336,8 +336,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Paths that exceeded a WeChat quota or rate limit: {{ $value }}'
-          description: The console shows the app, the path and the busiest clients. Stop or rate-limit them.
+          description: The console shows the app, the path and the busiest clients. Suspend or limit them.
           runbook: docs/reference/calls.md#who-used-the-quota-up
+
+      - alert: WxkeeperDailyCalls
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="daily-calls"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Clients that have used 80% or more of their daily calls: {{ $value }}'
+          description: The console names them. Check their calls, and raise limits.daily-calls if they are needed.
+          runbook: docs/reference/calls.md#daily-budgets
 
       - alert: WxkeeperClientExpiring
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="client-expiring"}) > 0

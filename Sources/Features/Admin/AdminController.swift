@@ -281,10 +281,12 @@ package struct AdminController: Sendable {
     }
 
     private func document(of client: Client, in registry: Registry, keyUses: KeyUsesByDigest?) -> EntryDocument {
-        EntryDocument(client, in: registry) { key in
+        var document = EntryDocument(client, in: registry) { key in
             let id = node.keyring.label(forHash: key.digest.hex)
             return KeyDocument(key, id: id, keyUses: keyUses?[key.digest, default: []])
         }
+        document.metadata.dailyCallsUsed = traffic.budgets.callsUsed(by: client)
+        return document
     }
 }
 

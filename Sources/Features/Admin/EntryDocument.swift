@@ -16,6 +16,7 @@ struct EntryDocument: Encodable {
             case changedAt = "changed_at"
             case hasSecret = "has_secret"
             case previousKeysUntil = "previous_callback_keys_until"
+            case dailyCallsUsed = "daily_calls_used"
             case removesAccess = "removes_access"
         }
 
@@ -27,6 +28,8 @@ struct EntryDocument: Encodable {
         /// Whether an app has an AppSecret, which is optional with `api: none`.
         var hasSecret: Bool?
         var suspended: Bool?
+        /// How many of a client's `limits.daily-calls` it has used today, or nil if it has no such limit.
+        var dailyCallsUsed: Int?
         /// A client's keys, newest first.
         ///
         /// Keys from the configuration file keep their original order.

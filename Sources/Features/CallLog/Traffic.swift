@@ -7,7 +7,7 @@ package import Logging
 package import Storage
 import Threads
 
-/// Records who called what: the call log, daily usage, where each key was used, and alarms about calls.
+/// Records who called what: the call log, daily usage and budgets, where each key was used, and alarms about calls.
 ///
 /// The server passes its records to the `recorder`. Once a second, `run` writes the records to the store and reads the
 /// results of the other nodes' calls. Queries are served from the store, and cover the whole cluster.
@@ -16,6 +16,7 @@ package final class Traffic: Sendable {
     private static let expiryPeriod = Duration.seconds(5)
 
     package let recorder: TrafficRecorder
+    package let budgets = DailyBudgets()
 
     private let node: NodeName
     private let store: any TrafficStore
@@ -55,6 +56,7 @@ package final class Traffic: Sendable {
     ) async {
         async let background: Void = store.run()
         async let expiries: Void = watchExpiries(in: directory, alarms: board)
+        async let sharing: Void = shareBudgets(in: directory, alarms: board)
         var writer = TrafficWriter(store: store, keyring: keyring, recorder: recorder, logger: logger)
         var monitor = TrafficMonitor(node: node, store: store, keyring: keyring, usageReader: usageReader)
         while await Task.pause(for: Self.period) {
@@ -75,8 +77,26 @@ package final class Traffic: Sendable {
         await writer.flush()
         await background
         await expiries
+        await sharing
         await store.close()
     }
+
+    /// Exchanges the tallies at once, every second, and a last time when the task is cancelled.
+    ///
+    /// Errors are ignored, because the next round makes up for them, and the writer reports a failing store.
+    private func shareBudgets(in directory: CurrentDirectory, alarms board: AlarmBoard?) async {
+        func share() async {
+            let clients = directory.value.configuration.clients.filter { $0.limits.dailyCalls != nil }
+            try? await budgets.synchronize(clients.map(\.id), with: tallyStore, at: .now)
+            board?.set(shared: budgets.alarms(about: clients, at: .now), from: "daily-calls")
+        }
+        repeat {
+            await share()
+        } while await Task.pause(for: Self.period)
+        await share()
+    }
+
+    private var tallyStore: TallyStore { TallyStore(store: store, keyring: keyring) }
 
     private func watchExpiries(in directory: CurrentDirectory, alarms board: AlarmBoard?) async {
         var watch = ExpiryWatch()
@@ -88,10 +108,13 @@ package final class Traffic: Sendable {
         } while await Task.pause(for: Self.expiryPeriod)
     }
 
-    /// Re-encrypts the call log, the usage, and the records of where these clients' keys were used.
+    /// Re-encrypts the call log, the usage, these clients' tallies, and the records of where their keys were used.
     ///
     /// `sweep` is nil on a single node.
     package func reencrypt(for clients: [Client], in sweep: RedisSweep?) async throws(StoreError) {
+        let budgeted = clients.filter { $0.limits.dailyCalls != nil }
+        try await budgets.synchronize(budgeted.map(\.id), with: tallyStore, at: .now)
+        try await tallyStore.eraseSecondary(of: clients.map(\.id))
         try await KeyUseStore(store: store, keyring: keyring).reencrypt(clients.flatMap(\.keys).map(\.digest))
         try await (store as? SQLiteTrafficStore)?.reencrypt(with: keyring)
 

@@ -1,6 +1,6 @@
 import Alarms
 import Basics
-import CallLog
+package import CallLog
 import FoundationEssentials
 package import HTTPServer
 import HTTPTypes
@@ -39,6 +39,7 @@ package final class Gateway: Sendable {
     package init(
         tokens: Tokens,
         authenticator: CallerAuthenticator,
+        budgets: DailyBudgets,
         resources: ServerResources,
         ownPaths: [String]
     ) {
@@ -60,7 +61,14 @@ package final class Gateway: Sendable {
             tokens: tokens,
             log: log
         )
-        tokenCalls = TokenCalls(upstream: upstream, tokens: tokens, slots: clientSlots, limiter: limiter, log: log)
+        tokenCalls = TokenCalls(
+            upstream: upstream,
+            tokens: tokens,
+            slots: clientSlots,
+            limiter: limiter,
+            budgets: budgets,
+            log: log
+        )
         logins = Logins(upstream: upstream, slots: clientSlots, limiter: limiter, log: log)
         keylessCalls = KeylessCalls(upstream: upstream, slots: keylessSlots, log: log)
     }

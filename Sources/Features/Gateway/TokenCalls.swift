@@ -1,4 +1,5 @@
 import Basics
+import CallLog
 import CurlClient
 import HTTPServer
 import HTTPTypes
@@ -16,6 +17,7 @@ struct TokenCalls: Sendable {
     let tokens: Tokens
     let slots: Slots
     let limiter: RateLimiter
+    let budgets: DailyBudgets
     let log: RequestLog
     let spool = Spool()
 
@@ -39,7 +41,7 @@ struct TokenCalls: Sendable {
                 log.warn(warning)
             }
         }
-        let response = try await send(call, upload, for: app, from: requester)
+        let response = try await send(call, upload, for: app, by: caller.client, from: requester)
 
         // `confirmAccess` compares prefixes, so it misses an exact path that was replaced by a prefix during the call.
         if let client = tokens.node.directory.value.client(id: caller.client.id) {
@@ -55,6 +57,7 @@ struct TokenCalls: Sendable {
         _ call: Call,
         _ upload: Upload,
         for app: App,
+        by client: Client,
         from requester: Requester
     ) async throws(APIError) -> Upstream.PartialResponse {
         let credential: Credential
@@ -64,6 +67,8 @@ struct TokenCalls: Sendable {
             // Drop the errcode of the failed fetch. The caller then gets -1 and may retry, since nothing was sent.
             throw APIError(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
         }
+        // Count the call only now, so that a client's retries while there is no token do not use up its budget.
+        try budgets.spend(for: client)
 
         var first = try await upstream.send(call, upload, token: credential.token)
         // WeChat rejects a chunked body with 412, without executing the call.

@@ -66,8 +66,11 @@ struct ClientOptions: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(
-            en: "Per-node rate limits, such as 'reads=100/s,calls=20/s'.",
-            zh: "在每个节点上的限速，例如 reads=100/s,calls=20/s。"
+            en: """
+                Per-node rate limits, and a daily budget for the whole cluster, such as \
+                'reads=100/s,calls=20/s,daily-calls=5000'.
+                """,
+            zh: "单节点的限速和整个集群的每日调用预算，例如 reads=100/s,calls=20/s,daily-calls=5000。"
         )
     )
     var limits: [String] = []

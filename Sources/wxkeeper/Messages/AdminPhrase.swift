@@ -37,8 +37,8 @@ package enum AdminPhrase {
     )
 
     package static let limitRule = Localized(
-        en: "expected NAME=RATE, such as reads=100/s",
-        zh: "格式为 名称=速率，例如 reads=100/s"
+        en: "expected NAME=LIMIT, such as reads=100/s or daily-calls=5000",
+        zh: "格式为 名称=上限，例如 reads=100/s、daily-calls=5000"
     )
 
     // MARK: Clients

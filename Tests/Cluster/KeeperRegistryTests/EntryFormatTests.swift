@@ -62,6 +62,13 @@ import Testing
         #expect(node.directory.client(id: "shop")?.expiry == 2 * 86_400)
     }
 
+    @Test mutating func `a client's daily budget is read`() throws {
+        let settings = #""settings":{"apps":"all","limits":{"daily-calls":"200"}}"#
+        try merge(#"{"item":{"_0":{"client":{"_0":"shop"}}}}"#, settings)
+
+        #expect(node.directory.client(id: "shop")?.limits.dailyCalls == 200)
+    }
+
     @Test func `the digest of an entry is the same in every version`() {
         #expect(RegistryDigest.hash(of: Array("abc".utf8)) == 0xba78_16bf_8f01_cfea)
     }

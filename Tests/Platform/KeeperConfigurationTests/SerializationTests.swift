@@ -28,7 +28,7 @@ import Testing
         """
     private static let client = """
         {"id": "shop", "apps": ["wx1", "wx2"], "can": ["read", "call"], "calls": ["/cgi-bin/"], "from": ["10.0.0.0/8"],
-         "limits": {"reads": "1/s", "reports": "2/s", "calls": "3/s"}, "until": "2027-01-31"}
+         "limits": {"reads": "1/s", "reports": "2/s", "calls": "3/s", "daily-calls": "4"}, "until": "2027-01-31"}
         """
 
     private let appid = AppID("wx1")

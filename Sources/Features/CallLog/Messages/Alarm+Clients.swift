@@ -1,5 +1,5 @@
 import Alarms
-import Localization
+package import Localization
 
 /// Alarms about one client, whose id is their subject's name.
 extension Alarm {
@@ -17,5 +17,54 @@ extension Alarm {
         var alarm = Alarm(message, name: client)
         alarm.reminderInterval = .seconds(86_400)
         return alarm
+    }
+
+    /// The text has no current count, so that it is the same on every node.
+    static func dailyCallsLow(_ client: String, budget: Int, percent: Int) -> Alarm {
+        let message = Message(
+            code: "daily-calls",
+            severity: .warning,
+            summary: Localized(
+                en: "client \(client) has used \(percent)% of today's calls (limits.daily-calls: \(budget))",
+                zh: "客户端 \(client) 今日的调用预算已用掉 \(percent)%（limits.daily-calls: \(budget)）"
+            ),
+            advice: Localized(
+                en: "check its calls with `wxkeeper usage --client \(client)`, and raise the limit if they are needed",
+                zh: "请用 `wxkeeper usage --client \(client)` 检查它的调用，确有需要再调高预算"
+            ) + .howToChange(client: client, option: "--limits")
+        )
+        return dailyCalls(message, client: client)
+    }
+
+    static func dailyCallsUsedUp(_ client: String, budget: Int) -> Alarm {
+        var alarm = dailyCalls(.dailyCallsUsedUp(client: client, budget: budget), client: client)
+        alarm.remedy = "used-up"
+        return alarm
+    }
+
+    private static func dailyCalls(_ message: Message, client: String) -> Alarm {
+        var alarm = Alarm(message, name: client, isUrgent: true)
+        alarm.reminderInterval = .seconds(86_400)
+        return alarm
+    }
+}
+
+extension Message {
+    /// The code of both the alarm and the error for a call over the budget.
+    package static let dailyCallsCode = "daily-calls"
+
+    static func dailyCallsUsedUp(client: String, budget: Int) -> Message {
+        Message(
+            code: dailyCallsCode,
+            severity: .warning,
+            summary: Localized(
+                en: "client \(client) has used up today's calls (limits.daily-calls: \(budget))",
+                zh: "客户端 \(client) 今日的调用预算已用完（limits.daily-calls: \(budget)）"
+            ),
+            advice: Localized(
+                en: "wait until midnight Beijing time, or raise the limit",
+                zh: "请等到北京时间零点，或调高预算"
+            ) + .howToChange(client: client, option: "--limits")
+        )
     }
 }

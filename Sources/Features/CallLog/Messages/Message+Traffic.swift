@@ -37,11 +37,11 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    stop the client that makes too many calls, or set its limits.calls; the quota resets at midnight \
-                    Beijing time, and you can reset it in WeChat's console up to ten times a month
+                    suspend the client that makes too many calls, or set its limits.daily-calls; the quota resets at \
+                    midnight Beijing time, and you can reset it in WeChat's console up to ten times a month
                     """,
                 zh: """
-                    请先停掉调用过多的客户端，或者给它设置 limits.calls。\
+                    请先暂停调用过多的客户端，或者给它设置 limits.daily-calls。\
                     额度在北京时间零点恢复；也可以到微信后台清零，每月限 10 次
                     """
             )

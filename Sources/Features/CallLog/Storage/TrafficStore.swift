@@ -40,9 +40,9 @@ package protocol TrafficStore: Sendable {
     func close() async
 }
 
-/// A compare-and-swap update to a key's usage records.
+/// A compare-and-swap update to a key's usage records, or to a client's `CallTally`.
 ///
-/// Several nodes may try to update the same key at once.
+/// Several nodes may try to update the same record at once.
 package struct KeyUsesReplacement: Sendable {
     package let id: String
     package let old: String

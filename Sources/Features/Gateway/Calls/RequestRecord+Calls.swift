@@ -14,6 +14,7 @@ extension RequestRecord {
     /// Records that the caller receives our own error instead of WeChat's response.
     mutating func setFailure(_ failure: APIError, query: RequestParameters, from requester: Requester) {
         call = Call(errcode: failure.errcode ?? failure.status.code)
+        call?.isOverQuota = failure.message.code == Message.dailyCallsCode
         // A program that keeps sending a real token gets both errors. Count them as one, with the advice for operators.
         error = failure.message == .realToken ? .realTokenAgain(address: requester.address) : failure.message
         // An expired pass is never accepted, but the failure still identifies its client.

@@ -21,7 +21,7 @@ package struct RequestRecord: Sendable {
         package var rid: String?
         /// Explains WeChat's error, unless that is only about one user.
         package var rejection: Message?
-        /// Whether the `rejection` is about a quota, which has an alarm of its own.
+        /// Whether the call exceeded WeChat's quota or the client's daily budget, which have alarms of their own.
         package var isOverQuota = false
         /// False if the call is counted but not listed, because its sender could flood the call log.
         package var isListed = true

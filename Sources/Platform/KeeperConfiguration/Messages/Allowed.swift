@@ -128,6 +128,10 @@ extension Allowed {
 
     package static let date = Allowed(en: "a date, such as 2027-01-31", zh: "日期，例如 2027-01-31")
 
+    static func count(max: Int) -> Allowed {
+        Allowed(en: "a whole number from 1 to \(max)", zh: "1 到 \(max) 的整数")
+    }
+
     package static func rate(max: Int) -> Allowed {
         Allowed(en: "1/s to \(max)/s", zh: "1/s 到 \(max)/s")
     }

@@ -3,6 +3,7 @@ import FoundationEssentials
 
 extension ConfigNode {
     private static let maxRate = 1_000_000
+    private static let maxCount = 1_000_000_000
     private static let maxTextBytesFromAPI = 1024
 
     /// Substitutes each `${NAME}` and converts the text, rejecting it if `convert` returns nil.
@@ -64,6 +65,14 @@ extension ConfigNode {
         read(.rate(max: Self.maxRate)) { text in
             guard text.hasSuffix("/s"), let count = Int(text.dropLast(2)) else { return nil }
             return (1...Self.maxRate).contains(count) ? count : nil
+        }
+    }
+
+    /// Reads a positive whole number.
+    func count() -> Int? {
+        read(.count(max: Self.maxCount)) { text in
+            guard let count = Int(text) else { return nil }
+            return (1...Self.maxCount).contains(count) ? count : nil
         }
     }
 

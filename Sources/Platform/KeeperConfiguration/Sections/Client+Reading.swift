@@ -66,6 +66,7 @@ extension Client {
         limits.reads = section.key("limits").key("reads").notBlank.rate()
         limits.reports = section.key("limits").key("reports").notBlank.rate() ?? limits.reports
         limits.calls = section.key("limits").key("calls").notBlank.rate()
+        limits.dailyCalls = section.key("limits").key("daily-calls").notBlank.count()
     }
 
     /// Returns the values that hold the client's keys, from the variable, `keys` or `key`.

@@ -1,4 +1,4 @@
-/// How many requests per second a client may send to one node.
+/// How many requests a client may send: per second to one node, or per day to the cluster.
 ///
 /// Nil means unlimited.
 package struct Limits: Sendable, Equatable {
@@ -8,10 +8,14 @@ package struct Limits: Sendable, Equatable {
     package var reports = 20
     /// Calls through the gateway.
     package var calls: Int?
+    /// Calls with the app's token, on all nodes together, in one day in Beijing.
+    package var dailyCalls: Int?
 
     /// The `limits` section of `Client.settings`.
     var settings: JSONValue {
         let rates = ["reads": reads, "reports": reports, "calls": calls].compactMapValues(\.self)
-        return .mapping(rates.mapValues { .text("\($0)/s") })
+        var settings = rates.mapValues { JSONValue.text("\($0)/s") }
+        settings["daily-calls"] = dailyCalls.map { .text("\($0)") }
+        return .mapping(settings)
     }
 }

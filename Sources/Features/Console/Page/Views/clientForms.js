@@ -16,7 +16,8 @@ import { code, notice } from "../Parts/widgets.js";
 import { lastUse } from "./keys.js";
 import { showNewKey } from "./newKey.js";
 
-const LIMIT_NAMES = ["reads", "reports", "calls"];
+const RATE_NAMES = ["reads", "reports", "calls"];
+const LIMIT_NAMES = [...RATE_NAMES, "daily-calls"];
 const APP_PERMISSIONS = ["read", "refresh", "call", "login", "listen"];
 
 /** The same presets as `wxkeeper client add --role`. Only the permissions are stored. */
@@ -144,7 +145,7 @@ function restrictionFields({ calls, from, until, limits = {} }, keyField) {
     reports: t("Reports per node", "单节点上报上限"),
     calls: t("Calls per node", "单节点调用上限"),
   };
-  const limitFields = LIMIT_NAMES.map(name => {
+  const limitFields = RATE_NAMES.map(name => {
     const placeholder = name === "reports" ? "20/s" : t("Unlimited", "不限");
     const hint = t("Such as 100/s", "如 100/s");
     return textField(`limits.${name}`, limitLabels[name], hint, { value: limits[name], placeholder });
@@ -152,12 +153,15 @@ function restrictionFields({ calls, from, until, limits = {} }, keyField) {
   const pathsHint = t("Prefixes, separated by commas. Leave empty to allow all.", "路径前缀，用逗号分隔；留空表示不限。");
   const fromHint = t("Addresses or networks. Leave empty to allow all.", "IP 或网段，用逗号分隔；留空表示不限。");
   const untilHint = t("In UTC. Leave empty if it does not expire.", "按 UTC 计算；留空表示长期有效。");
+  const budgetHint = t("For all nodes together. It resets at midnight Beijing time.", "整个集群合计，北京时间零点重置。");
+  const budget = { value: limits["daily-calls"], placeholder: t("Unlimited", "不限"), inputmode: "numeric" };
   return advancedFields(
-    calls || from || until || limits.reads || limits.calls,
+    calls || from || until || limits.reads || limits.calls || budget.value,
     listField("calls", t("Allowed paths", "允许的接口"), pathsHint, calls, "/cgi-bin/message/"),
     listField("from", t("Allowed addresses", "允许的来源地址"), fromHint, from, "10.0.0.0/24"),
     textField("until", t("Last day", "有效期至"), untilHint, { type: "date", value: until }),
     element("div.field-row", limitFields),
+    textField("limits.daily-calls", t("Gateway calls per day", "每日调用预算"), budgetHint, budget),
     keyField,
   );
 }
@@ -226,14 +230,14 @@ function clientSettings(values, client) {
     throw fieldError("apps", t("Select at least one app.", "请至少选择一个应用。"));
   }
 
-  const rates = LIMIT_NAMES.map(name => [name, textValue(values, `limits.${name}`)]);
+  const limits = LIMIT_NAMES.map(name => [name, textValue(values, `limits.${name}`)]);
   return {
     can,
     apps,
     calls: listValue(values, "calls"),
     from: listValue(values, "from"),
     until: textValue(values, "until"),
-    limits: Object.fromEntries(rates),
+    limits: Object.fromEntries(limits),
   };
 }
 

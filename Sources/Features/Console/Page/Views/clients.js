@@ -2,7 +2,7 @@
 
 import { adminPath } from "../Parts/dialog.js";
 import { element } from "../Parts/dom.js";
-import { formatList, formatNumber, timeAgo } from "../Parts/format.js";
+import { formatList, formatNumber, percent, timeAgo } from "../Parts/format.js";
 import { appLink, clientLink } from "../Parts/labels.js";
 import { t } from "../Parts/language.js";
 import { allPermissions, canEdit, canRevoke, editingHint, readOnlyNote, sourceRow } from "../Parts/permissions.js";
@@ -11,8 +11,8 @@ import { callsHref, href, route } from "../Parts/route.js";
 import { status } from "../Parts/status.js";
 import { usageCard } from "../Parts/usage.js";
 import {
-  badge, button, card, choiceFilter, code, descriptionList, empty, filterText, link, loaded, notice, paginate, small,
-  table, textFilter, viewHeader,
+  badge, button, card, choiceFilter, code, descriptionList, empty, filterText, link, loaded, notice, paginate,
+  progressBar, small, table, textFilter, viewHeader,
 } from "../Parts/widgets.js";
 import {
   showAddClient, showEditClient, showResumeClient, showRevokeClient, showRotateKey, showSuspendClient,
@@ -22,6 +22,8 @@ import {
 } from "./keys.js";
 
 const MAX_OLD_KEY_NOTES = 5;
+/** The same share as for the `daily-calls` alarm. */
+const BUDGET_WARNING_SHARE = 0.8;
 
 function permissionBadges(client) {
   const granted = allPermissions().filter(([permission]) => client.can.includes(permission));
@@ -97,7 +99,7 @@ function clientTable(clients, usage) {
   if (rows.length === 0) return empty(t("No matching clients.", "没有匹配的客户端。"));
 
   const { shown, footer } = paginate(rows.sort(compareClients));
-  const usageCell = client => usage ? callsTodayCell(client) : "–";
+  const usageCell = client => [usage ? callsTodayCell(client) : "–", budgetNote(client)];
   const columns = [
     { title: t("Client", "客户端"), cell: clientNameCell, style: "wide" },
     { title: t("Permissions", "权限"), cell: permissionBadges },
@@ -159,6 +161,31 @@ function callsTodayCell({ calls, failed }) {
   return [formatNumber(calls), failed > 0 && small(text)];
 }
 
+/** How much of its daily budget a client has used, or null if it has none. */
+function budgetOf(client) {
+  const used = client.daily_calls_used;
+  if (used === undefined) return null;
+  const limit = Number(client.limits["daily-calls"]);
+  // Nodes may overshoot the budget by a few calls.
+  return { used, limit, share: percent(Math.min(used, limit), limit), isLow: used >= limit * BUDGET_WARNING_SHARE };
+}
+
+function budgetNote(client) {
+  const budget = budgetOf(client);
+  if (!budget) return null;
+  const text = t(`${budget.share} of budget`, `预算已用 ${budget.share}`);
+  return small(budget.isLow ? badge("warning", text) : text);
+}
+
+function budgetMeter(client) {
+  const budget = budgetOf(client);
+  if (!budget) return null;
+  const bar = progressBar(budget.isLow ? "warning" : "", budget.used, budget.limit);
+  const counts = `${formatNumber(budget.used)} / ${formatNumber(budget.limit)}`;
+  const note = small(t(`${counts} today (Beijing time)`, `今日已用 ${counts}（北京时间）`));
+  return element("div", { id: "budget" }, element("span.share", bar, budget.share), note);
+}
+
 export function clientView(id) {
   const settings = resource("client", adminPath("clients", id), 4000);
   const client = settings.data;
@@ -190,7 +217,8 @@ export function clientView(id) {
 }
 
 function clientDetails(client) {
-  const limits = Object.entries(client.limits ?? {}).map(([name, rate]) => `${name} ${rate}`);
+  const rates = Object.entries(client.limits ?? {}).filter(([name]) => name !== "daily-calls");
+  const limits = rates.map(([name, rate]) => `${name} ${rate}`);
   return descriptionList(
     [t("Permissions", "权限"), permissionBadges(client)],
     [t("Apps", "应用"), appsOfClient(client, 100)],
@@ -198,6 +226,7 @@ function clientDetails(client) {
     [t("Allowed addresses", "允许的来源地址"), client.from ? formatList(client.from) : t("Any", "不限")],
     [t("Last day (UTC)", "有效期至（UTC）"), client.until],
     [t("Limits per node", "单节点频率上限"), limits.length > 0 && formatList(limits)],
+    [t("Gateway calls per day", "每日调用预算"), budgetMeter(client)],
     sourceRow(client),
   );
 }

@@ -71,6 +71,21 @@ def test_adds_a_client_with_its_own_key_and_suspends_it(operator, cluster):
     assert cluster.read_status(key) == 200
 
 
+@both_operators
+def test_shows_the_share_of_a_daily_budget(operator, cluster):
+    settings = {"apps": ["wxshop"], "can": ["call"], "limits": {"daily-calls": 5}}
+    key = cluster.admin("PUT", "/admin/clients/ads", **settings)["key"]
+    for _ in range(4):
+        cluster.send_message(key)
+
+    operator.open("clients")
+    expect(operator.page.locator("#clients tr", has_text="ads")).to_contain_text("80%")
+    operator.check_no_overflow()
+    operator.page.goto(f"{operator.url}#/clients/ads")
+    operator.expect_text("#budget", re.compile("80%.*4 / 5"))
+    operator.check_no_overflow()
+
+
 def test_chooses_each_role(operator, cluster):
     path = "/admin/clients/roles"
     operator.open("clients")

@@ -71,7 +71,7 @@ def fill_in_the_client_form(operator):
     operator.press("Add client", "添加客户端")
     operator.enter({"id": "crm", "role": "gateway", "apps": "wxshop", "calls": "/cgi-bin/message/"})
     operator.enter({"from": "127.0.0.1", "limits.reads": "3/s", "limits.calls": "5/s", "limits.reports": "7/s"})
-    operator.enter({"until": "2999-01-31", "key.sha256": "a" * 64})
+    operator.enter({"until": "2999-01-31", "key.sha256": "a" * 64, "limits.daily-calls": "9"})
     operator.confirm()
 
 
