@@ -1,4 +1,5 @@
 import Alarms
+import KeeperCore
 package import Localization
 
 /// Alarms about one client, whose id is their subject's name.
@@ -14,7 +15,7 @@ extension Alarm {
             advice: Localized(en: "if it is needed after that, set a later date", zh: "如果之后还要使用，请延长有效期")
                 + .howToChange(client: client, option: "--until")
         )
-        var alarm = Alarm(message, name: client)
+        var alarm = Alarm(message, name: client).owned(by: .client(client))
         alarm.reminderInterval = .seconds(86_400)
         return alarm
     }
@@ -43,7 +44,7 @@ extension Alarm {
     }
 
     private static func dailyCalls(_ message: Message, client: String) -> Alarm {
-        var alarm = Alarm(message, name: client, isUrgent: true)
+        var alarm = Alarm(message, name: client, isUrgent: true).owned(by: .client(client))
         alarm.reminderInterval = .seconds(86_400)
         return alarm
     }
