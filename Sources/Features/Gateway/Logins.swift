@@ -49,10 +49,13 @@ struct Logins: Sendable {
         requester.attribution.record(requestedApp: appid)
         let secret = try parameters.require("secret", errcode: 41_004)
         let directory = requester.directory
-        let apps = [directory.app(id: appid)].compactMap(\.self)
         let client: Client
         do {
-            client = try requester.authenticate(secret, orAppSecretOf: apps, unknown: .secretUnknown).client
+            client = try requester.authenticate(
+                secret,
+                orAppSecretOf: { $0.id.rawValue.hasSameBytes(as: appid) },
+                unknown: .secretUnknown
+            ).client
         } catch {
             throw error.status == .unauthorized ? error.with(errcode: 40_125) : error
         }

@@ -60,6 +60,18 @@ import Testing
 
     private var cluster = Cluster()
 
+    @Test mutating func `a team sees its own program in an alarm that it shares with another`() throws {
+        cluster.run(for: 360) { _ in ["ours", "rival"].map { failed(by: .client(id: $0), app: nil) } }
+        let team = Client(id: "ours", key: Secret("key"), apps: [AppID("wx1")], permissions: [.observe, .read])
+        let alarms = try cluster.alarms()
+
+        let seen = alarms.limited(to: Scope(of: team, in: Directory(try makeConfiguration(""))))
+
+        #expect(alarms.count == 1)
+        #expect(seen.map { $0.message.text(in: .english).contains("ours") } == [true])
+        #expect(!seen.contains { $0.message.sentence(in: .english).contains("rival") })
+    }
+
     @Test(arguments: [1, 10, 30])
     mutating func `failing logins are red after a minute and sent after five, although reads work`(step: Int) throws {
         let requests = [failed(), served(app: "wx2"), served(.token), served(.token)]
@@ -245,16 +257,4 @@ private func failed(
     let summary = Localized(verbatim: "broken")
     let cause = Message(code: code, severity: .info, summary: summary, advice: Localized(verbatim: advice))
     return Request(series: OutcomeSeries(of: kind, by: program, app: app), failure: cause)
-
-    @Test mutating func `a team sees its own program in an alarm that it shares with another`() throws {
-        cluster.run(for: 360) { _ in ["ours", "rival"].map { failed(by: .client(id: $0), app: nil) } }
-        let team = Client(id: "ours", key: Secret("key"), apps: [AppID("wx1")], permissions: [.observe, .read])
-        let alarms = try cluster.alarms()
-
-        let seen = alarms.limited(to: Scope(of: team, in: Directory(try makeConfiguration(""))))
-
-        #expect(alarms.count == 1)
-        #expect(seen.map { $0.message.text(in: .english).contains("ours") } == [true])
-        #expect(!seen.contains { $0.message.sentence(in: .english).contains("rival") })
-    }
 }

@@ -38,6 +38,34 @@ struct DropInController: Sendable {
         var client: Client { keyHolder.client }
     }
 
+    /// What a request for a token names.
+    private enum Account {
+        case app(String)
+        /// In WeCom, only the secret says which of its applications is meant.
+        case corporation(String)
+
+        var wrongSecretErrcode: Int {
+            switch self {
+            case .app: 40_125
+            case .corporation: 40_001
+            }
+        }
+
+        func includes(_ app: App) -> Bool {
+            switch self {
+            case .app(let id): app.id.rawValue.hasSameBytes(as: id)
+            case .corporation(let id): app.corporation?.hasSameBytes(as: id) == true
+            }
+        }
+
+        func app(for client: Client, in directory: Directory) throws(Directory.AppRejection) -> App {
+            switch self {
+            case .app(let id): try directory.app(id: id, for: client)
+            case .corporation(let id): try directory.app(ofCorporation: id, for: client)
+            }
+        }
+    }
+
     /// Every cache asks again in a token's last minutes, so such a request is no sign of a rejection.
     private static let cacheMarginSeconds: Int64 = 300
 
@@ -57,9 +85,9 @@ struct DropInController: Sendable {
     /// WeCom's `GET /cgi-bin/gettoken`, where only the secret identifies the application.
     func weComToken(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let parameters = try request.parameters
-        let apps = request.requester.directory.apps(ofCorporation: try parameters.require("corpid", errcode: 41_002))
+        let corporation = try parameters.require("corpid", errcode: 41_002)
         let secret = try parameters.require("corpsecret", errcode: 41_004)
-        let login = try logIn(to: apps, secret: secret, wrongSecretErrcode: 40_001, from: request.requester)
+        let login = try logIn(to: .corporation(corporation), secret: secret, from: request.requester)
         return try grant(login, after: .success)
     }
 
@@ -104,26 +132,21 @@ struct DropInController: Sendable {
     private func logIn(with parameters: RequestParameters, from requester: Requester) throws(APIError) -> Login {
         let appid = try parameters.require("appid", errcode: 41_002)
         requester.attribution.record(requestedApp: appid)
-        let app = requester.directory.app(id: appid)
         guard parameters["grant_type"]?.hasSameBytes(as: "client_credential") == true else {
             throw .weChat(40_002, .wrongGrantType)
         }
         let secret = try parameters.require("secret", errcode: 41_004)
-        return try logIn(to: app.map { [$0] } ?? [], secret: secret, wrongSecretErrcode: 40_125, from: requester)
+        return try logIn(to: .app(appid), secret: secret, from: requester)
     }
 
-    /// Finds the app in `apps` that the secret is valid for.
+    /// Finds the account's app that the secret is valid for.
     ///
     /// A key that lacks the required permission is treated as a wrong secret.
-    private func logIn(
-        to apps: [App],
-        secret: String,
-        wrongSecretErrcode errcode: Int,
-        from requester: Requester
-    ) throws(APIError) -> Login {
+    private func logIn(to account: Account, secret: String, from requester: Requester) throws(APIError) -> Login {
+        let errcode = account.wrongSecretErrcode
         let keyHolder: Directory.KeyHolder
         do {
-            keyHolder = try requester.authenticate(secret, orAppSecretOf: apps, unknown: .secretUnknown)
+            keyHolder = try requester.authenticate(secret, orAppSecretOf: account.includes, unknown: .secretUnknown)
             if !keyHolder.client.can(.call) {
                 try keyHolder.client.require(.read)
             }
@@ -134,7 +157,7 @@ struct DropInController: Sendable {
         try limiter.admit(client, .reads)
 
         do {
-            let app = try requester.directory.app(among: apps, for: client)
+            let app = try account.app(for: client, in: requester.directory)
             requester.attribution.record(app: app)
             return Login(app: app, keyHolder: keyHolder)
         } catch {

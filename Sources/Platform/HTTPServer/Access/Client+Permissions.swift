@@ -5,13 +5,9 @@ import KeeperCore
 package import Localization
 
 extension Directory.KeyHolder {
-    /// Authenticates a caller that sent the app's AppSecret as its key.
-    ///
-    /// All such callers share one synthetic client. Returns nil if `text` is not the AppSecret or `drop-in` does not
-    /// allow this.
-    init?(appSecret text: String, of app: App) {
-        guard app.acceptsSecretAsKey, let secret = app.secret else { return nil }
-        guard Crypto.isEqual(secret.reveal().utf8, text.utf8) else { return nil }
+    /// Stands for the callers that send the app's AppSecret as their key, who all share one synthetic client.
+    init?(appSecretOf app: App) {
+        guard let secret = app.secret else { return nil }
         let client = Client(holding: secret, of: app)
         self.init(client: client, key: client.keys[0])
     }

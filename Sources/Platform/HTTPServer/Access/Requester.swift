@@ -87,16 +87,18 @@ package struct Requester: Sendable {
         return holder
     }
 
-    /// Accepts a key, or else the AppSecret of one of `apps` if that app allows it.
+    /// Accepts a key, or else the AppSecret of a requested app that allows it.
     ///
     /// - Throws: 401 with the message `unknown` if it is neither, or an error from `accept(as:)`.
     package func authenticate(
         _ secret: String,
-        orAppSecretOf apps: [App] = [],
+        orAppSecretOf isRequested: (App) -> Bool = { _ in false },
         unknown: @autoclosure () -> Message
     ) throws(APIError) -> Directory.KeyHolder {
-        let appSecretHolders = apps.lazy.compactMap { Directory.KeyHolder(appSecret: secret, of: $0) }
-        guard let holder = holder(ofKey: secret) ?? appSecretHolders.first else {
+        let holder =
+            holder(ofKey: secret)
+            ?? directory.apps(acceptingSecret: secret).first(where: isRequested).flatMap(Directory.KeyHolder.init)
+        guard let holder else {
             try directory.requireComplete()
             throw APIError(.unauthorized, unknown())
         }

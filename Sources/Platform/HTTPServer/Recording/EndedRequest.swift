@@ -104,7 +104,7 @@ struct EndedRequest {
         if record.kind == .call, !hasOwnPrefix, key.utf8.count >= Self.minTokenBytes { return "token" }
 
         let namesOwnApp = app(of: record).flatMap(directory.app(id:)) != nil
-        let namesOwnCorporation = query["corpid"].map(directory.apps(ofCorporation:))?.isEmpty == false
+        let namesOwnCorporation = query["corpid"].map(directory.hasCorporation) == true
         let isPlausible = hasOwnPrefix || namesOwnApp || namesOwnCorporation
         return isPlausible ? key : nil
     }

@@ -55,6 +55,8 @@ package final class Directory: Sendable {
     private let clientsByID: [String: Client]
     private let appIndicesByID: [String: Int]
     private let appIndicesByCorporation: [String: [Int]]
+    /// The apps that accept their AppSecret as a key, by its SHA-256.
+    private let appIndicesBySecret: [[UInt8]: [Int]]
     /// The networks of each permission's clients, and the Unix time at which the last of those clients expires.
     private let networksByPermission: [Client.Permission: [Network: Int]]
 
@@ -87,10 +89,14 @@ package final class Directory: Sendable {
 
         var appIndicesByID: [String: Int] = [:]
         var appIndicesByCorporation: [String: [Int]] = [:]
+        var appIndicesBySecret: [[UInt8]: [Int]] = [:]
         for (index, app) in configuration.apps.enumerated() {
             appIndicesByID[app.id.rawValue] = index
             if let corporation = app.corporation {
                 appIndicesByCorporation[corporation, default: []].append(index)
+            }
+            if app.acceptsSecretAsKey, let secret = app.secret {
+                appIndicesBySecret[Crypto.sha256(secret.reveal().utf8), default: []].append(index)
             }
         }
 
@@ -105,6 +111,7 @@ package final class Directory: Sendable {
         self.networksByPermission = networksByPermission
         self.appIndicesByID = appIndicesByID
         self.appIndicesByCorporation = appIndicesByCorporation
+        self.appIndicesBySecret = appIndicesBySecret
     }
 
     // MARK: Apps
@@ -124,10 +131,15 @@ package final class Directory: Sendable {
         return previous.filter { $0.pair.isOtherPair(for: current) }
     }
 
-    /// Returns the WeCom applications with this `corpid`.
-    package func apps(ofCorporation id: String) -> [App] {
-        guard id.isASCII, let indices = appIndicesByCorporation[id] else { return [] }
-        return indices.map { configuration.apps[$0] }
+    /// Whether any WeCom application has this `corpid`.
+    package func hasCorporation(_ id: String) -> Bool {
+        id.isASCII && appIndicesByCorporation[id] != nil
+    }
+
+    /// Returns the apps that have this AppSecret and accept it as a key.
+    package func apps(acceptingSecret secret: String) -> [App] {
+        guard !appIndicesBySecret.isEmpty, secret.utf8.count <= Self.maxKeyBytes else { return [] }
+        return appIndicesBySecret[Crypto.sha256(secret.utf8), default: []].map { configuration.apps[$0] }
     }
 
     /// Returns the app with this id if the client may use it, or the client's only app if `id` is nil.
@@ -137,17 +149,22 @@ package final class Directory: Sendable {
         throw client.apps == nil ? .notFound : .notAllowed
     }
 
-    /// Returns the only candidate that the client may use.
+    /// Returns the only WeCom application with this `corpid` that the client may use.
     ///
     /// Every key or pass that reads a credential or sends a call goes through this check or the one above.
     /// The exception is a ticket read that uses the app's real token, which has no client.
-    package func app(among candidates: [App], for client: Client) throws(AppRejection) -> App {
-        let mayUseAllApps = client.apps == nil
-        if candidates.isEmpty, mayUseAllApps { throw .notFound }
-        let allowed = candidates.filter { client.mayUse($0.id) }
-        guard let app = allowed.first else { throw .notAllowed }
+    package func app(ofCorporation id: String, for client: Client) throws(AppRejection) -> App {
+        let indices = id.isASCII ? appIndicesByCorporation[id, default: []] : []
+        // A corporation may have thousands of applications, and so may a client, so search the shorter list.
+        let allowed: [Int]
+        if let own = client.apps, own.count < indices.count {
+            allowed = own.compactMap { appIndicesByID[$0.rawValue] }.filter { configuration.apps[$0].corporation == id }
+        } else {
+            allowed = Array(indices.lazy.filter { client.mayUse(self.configuration.apps[$0].id) }.prefix(2))
+        }
+        guard let index = allowed.first else { throw client.apps == nil ? .notFound : .notAllowed }
         guard allowed.count == 1 else { throw .ambiguous }
-        return app
+        return configuration.apps[index]
     }
 
     private func onlyApp(of client: Client) -> AppID? {
