@@ -79,7 +79,7 @@ def test_shows_the_share_of_a_daily_budget(operator, cluster):
         cluster.send_message(key)
 
     operator.open("clients")
-    expect(operator.page.locator("#clients tr", has_text="ads")).to_contain_text("80%")
+    expect(operator.page.locator("#clients tbody tr", has_text="ads")).to_contain_text("80%")
     operator.check_no_overflow()
     operator.page.goto(f"{operator.url}#/clients/ads")
     operator.expect_text("#budget", re.compile("80%.*4 / 5"))
@@ -181,7 +181,7 @@ def test_rotates_with_no_grace_and_revokes_while_redis_is_down(operator, cluster
     # Through the balancer, the page would otherwise alternate between a node that has noticed and one that has not.
     wait_until("no node accepts changes", lambda: not any(map(accepts_changes, cluster.nodes)))
     page.reload()
-    operator.expect_text(".view", operator.localized("You can still revoke", "目前只能吊销"))
+    operator.expect_text(".view", operator.localized("You can still suspend or revoke", "目前只能暂停或吊销"))
     expect(edit_button).to_have_count(0)
     assert read_statuses(cluster, old_key) == [200, 200]
 
@@ -192,6 +192,10 @@ def test_rotates_with_no_grace_and_revokes_while_redis_is_down(operator, cluster
     operator.close_dialog()
     assert read_statuses(cluster, old_key) == [401, 401]
     assert read_statuses(cluster, new_key) == [200, 200]
+
+    operator.press("Suspend", "暂停")
+    operator.confirm()
+    assert read_statuses(cluster, new_key) == [403, 403]
 
     operator.press("Revoke", "吊销")
     operator.confirm()
