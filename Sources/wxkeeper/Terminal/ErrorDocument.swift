@@ -17,7 +17,7 @@ struct ErrorDocument: Encodable {
     /// The name of the exit code, such as `unreachable`.
     let error: String
     let errmsg: String
-    /// The HTTP status. Like the remaining fields, it is set only if a node rejected the request.
+    /// The HTTP status, which like the remaining fields is set only if a node rejected the request.
     let status: Int?
     let errcode: Int?
     let problems: [Problem]?

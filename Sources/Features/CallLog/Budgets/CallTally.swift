@@ -3,7 +3,9 @@
 /// Only that process raises its count, and a merge keeps the higher one. So tallies can be merged in any order and any
 /// number of times, and each node can restore a store that has lost them.
 struct CallTally: Equatable {
-    /// Bounds the stored size if nodes keep restarting. The processes with the fewest calls are forgotten.
+    /// Bounds the stored size if nodes keep restarting.
+    ///
+    /// The processes with the fewest calls are forgotten.
     private static let maxProcesses = 256
     /// Higher than any real count, and low enough that the total cannot overflow.
     private static let maxCount = 1 << 48

@@ -21,7 +21,9 @@ package final class DailyBudgets: Sendable {
 
     private static let warningPercent = 80
     private static let maxAlarms = 100
-    /// WeChat's own errcode for a daily quota. SDKs retry only -1 and the errcodes about tokens.
+    /// WeChat's own errcode for a daily quota.
+    ///
+    /// SDKs retry only -1 and the errcodes about tokens.
     private static let errcode = 45_009
     /// How often a tally is written in one round, if other nodes keep writing it first.
     private static let maxAttempts = 3
