@@ -203,8 +203,8 @@ let folders: KeyValuePairs<String, [Target]> = [
             name: "Callbacks",
             dependencies: [
                 "Alarms", "Basics", "CExpat", "CurlClient", "HTTPServer", "KeeperConfiguration", "KeeperCore",
-                "KeeperNode", "Localization", "RedisClient", "Storage", "Threads", .grdb, .httpTypes, .hummingbird,
-                .hummingbirdCore, .logging, .serviceLifecycle,
+                "KeeperNode", "KeeperRegistry", "Localization", "RedisClient", "Storage", "Threads", .grdb, .httpTypes,
+                .hummingbird, .hummingbirdCore, .logging, .serviceLifecycle,
             ],
             resources: [.embedInCode("Storage/queue.lua")]
         ),

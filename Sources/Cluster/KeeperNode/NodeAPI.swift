@@ -141,12 +141,8 @@ package protocol NodeAPI: Sendable {
 
     /// Removes an absent member for the whole cluster, and returns its last status.
     ///
-    /// The history records `client` as the requester. `isForced` allows it even if the member has unqueued events.
-    func removeMember(
-        _ name: NodeName,
-        isForced: Bool,
-        for client: String
-    ) async throws(RemovalRejection) -> MemberStatus
+    /// `isForced` allows it even if the member has unqueued events.
+    func removeMember(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> MemberStatus
 
     // MARK: Changing apps and clients
 

@@ -434,12 +434,8 @@ extension NodeService: NodeAPI {
         await peers.discardEvents(of: subscriber, at: peer)
     }
 
-    package func removeMember(
-        _ name: NodeName,
-        isForced: Bool,
-        for client: String
-    ) async throws(RemovalRejection) -> MemberStatus {
-        try await memberMonitor.remove(name, isForced: isForced, for: client)
+    package func removeMember(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> MemberStatus {
+        try await memberMonitor.remove(name, isForced: isForced)
     }
 
     package func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {

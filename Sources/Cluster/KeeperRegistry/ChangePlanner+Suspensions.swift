@@ -18,7 +18,9 @@ extension ChangePlanner {
         try requireAdmin(otherThan: id)
         let version = RegistryEntry.Version(counter: unixMilliseconds, id: versionID)
         let entry = RegistryEntry(.init(header: nextHeader(for: .suspension(version.description, ofClient: id))))
-        return Change(summary: .suspendedClient(id), entries: [entry], effect: .onlyRemovesAccess)
+        // As after a demotion, the keys that an admin goes on to issue on an isolated node are void.
+        let entries = entriesEndingAdmin(id, at: Registry.revoked) + [entry]
+        return Change(summary: .suspendedClient(id), entries: entries, effect: .onlyRemovesAccess)
     }
 
     func resumeClient(_ id: String) throws(ChangeRejection) -> Change {

@@ -81,7 +81,12 @@ struct ChangePlanner {
     private func putClient(_ id: String, _ body: JSONValue) throws(ChangeRejection) -> Change {
         let previous = try entryToEdit()
         let patch = ClientPatch(body, for: directory.client(id: id))
-        let settings = (previous?.settings ?? .null).patched(asClient: id, with: patch.settings)
+        var settings = (previous?.settings ?? .null).patched(asClient: id, with: patch.settings)
+        // Taking permissions from a client that has no apps left must not let it see all of them.
+        let becomesMonitor = settings.client(id: id)?.isMonitor == true && directory.client(id: id)?.isMonitor == false
+        if becomesMonitor, patch.settings.members["apps"] == nil {
+            settings[at: ["apps"]] = .text("none")
+        }
         do {
             try settings.check(asClient: id, after: patch.settings, in: directory)
         } catch {

@@ -71,6 +71,7 @@ package final class Registrar: Sendable {
     private let latestState: Mutex<State>
     /// The audit records that wait for the next poll.
     private let pendingRecords = Mutex<[HistoryEntry]>([])
+    private let repeats = Mutex(RepeatFilter())
     /// This queue is bounded by the server, which limits the number of concurrent changes.
     private let jobs = AsyncStream<Job>.makeStream()
 
@@ -143,8 +144,9 @@ package final class Registrar: Sendable {
         await enqueue { await $0.end(session) }
     }
 
-    /// Adds a record to the audit trail at the next poll, so that a flood of them cannot delay a revocation.
+    /// Adds a record to the audit trail at the next poll, together with any others.
     package func audit(_ record: HistoryEntry) {
+        guard repeats.withLock({ $0.admits(record) }) else { return }
         pendingRecords.withLock { records in
             guard records.count < Self.maxPendingRecords else { return }
             records.append(record)

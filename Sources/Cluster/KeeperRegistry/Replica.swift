@@ -215,13 +215,14 @@ struct Replica: Sendable {
         for entry in change.entries {
             next.merge(entry)
         }
-        // The records are written together with the change, so that neither exists without the other.
+        // The records are written together with the change, in its first batch, so that it never lacks them.
         change.records = request.records(of: change, from: state.registry, to: next)
         let audit = next.entries(recording: change.records, versionID: .random(in: 0 ... .max))
         for entry in audit {
             next.merge(entry)
         }
-        guard try await store(audit + change.entries, of: change, resultingIn: next) else { return nil }
+        let entries = change.entries.dropLast() + audit + change.entries.suffix(1)
+        guard try await store(Array(entries), of: change, resultingIn: next) else { return nil }
 
         state.registry = next
         await publish(changedApps: Set(change.entries.compactMap(\.header.name.app)))

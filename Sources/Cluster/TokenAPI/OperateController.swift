@@ -73,20 +73,18 @@ struct OperateController: Sendable {
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
         let author = try context.author()
-        func record(wasReplaced: Bool, failure: Message?) {
-            let event = HistoryEvent.forcedRefreshEnded(client: client.id, wasReplaced: wasReplaced)
-            var entry = HistoryEntry(event, by: author, app: CredentialID(app.id, ticket: ticket))
-            entry.failure = failure?.summary
-            node.record(entry)
-        }
+        let id = CredentialID(app.id, ticket: ticket)
         let result: Tokens.RefreshResult
         do {
             result = try await tokens.refresh(app, ticket: ticket, because: .forced)
         } catch {
-            record(wasReplaced: false, failure: error.message)
+            var entry = HistoryEntry(.forcedRefresh(client: client.id), by: author, app: id)
+            entry.failure = error.message.summary
+            node.record(entry)
             throw error
         }
-        record(wasReplaced: result.wasRefreshed, failure: nil)
+        let event = HistoryEvent.forcedRefreshEnded(client: client.id, wasReplaced: result.wasRefreshed)
+        node.record(HistoryEntry(event, by: author, app: id))
 
         let credential = result.reading.credential
         let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
@@ -152,7 +150,7 @@ struct OperateController: Sendable {
 
     /// `POST /operate/remove-node`: removes a member that is not running.
     func removeNode(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
-        let client = try context.requireClient()
+        let author = try context.author()
         let body = try await request.collectJSON(members: ["node", "force"])
         let name = NodeName(try body.require("node", maxBytes: Self.maxNameBytes))
         let isForced = try body.flag("force")
@@ -160,7 +158,8 @@ struct OperateController: Sendable {
         defer { extendLifetime(slot) }
 
         do {
-            let removed = try await node.removeMember(name, isForced: isForced, for: client.id)
+            let removed = try await node.removeMember(name, isForced: isForced)
+            node.record(HistoryEntry(.nodeRemoved(name, by: author.client), by: author))
             return Response(json: Removed(node: name, unqueuedEvents: removed.unqueuedEvents))
         } catch {
             switch error {

@@ -28,7 +28,7 @@ package struct CallbackService: Service {
             broker: broker,
             renderQueue: resources.renderQueue,
             operationSlots: resources.operationSlots,
-            logger: logger
+            node: node
         )
         let tests = TestPushController(broker: broker, operationSlots: resources.operationSlots, logger: logger)
         routes = [

@@ -14,7 +14,7 @@ extension [Alarm] {
     /// The alarms about the scope's apps and clients, and those that affect everyone.
     package func limited(to scope: Scope) -> [Alarm] {
         guard !scope.isEverything else { return self }
-        return flatMap { $0.parts.isEmpty ? [$0] : $0.parts }.filter { alarm in
+        return flatMap { $0.parts ?? [$0] }.filter { alarm in
             switch alarm.owner ?? alarm.credentialID.map({ .app($0.app) }) {
             case .app(let id): scope.includes(id)
             case .client(let id): scope.owns(client: id)

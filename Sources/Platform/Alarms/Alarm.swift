@@ -45,10 +45,10 @@ package struct Alarm: Hashable, Codable, Sendable {
     /// The app or client that the alarm is about, if `credentialID` does not say so.
     package var owner: DirectoryItem?
 
-    /// What the alarm says about each of the programs that share it, for teams that may not see the others.
+    /// What confined clients see instead of this alarm, which may be about several teams' programs.
     ///
     /// Every node works these out for itself, so they are not encoded.
-    var parts: [Alarm] = []
+    var parts: [Alarm]?
 
     /// The names of the failing series that share this alarm.
     ///

@@ -1,4 +1,5 @@
 import Basics
+import Synchronization
 
 /// What a command prints to standard output if it fails under `--json`.
 struct ErrorDocument: Encodable {
@@ -33,11 +34,12 @@ struct ErrorDocument: Encodable {
         canForce = body?.canForce
     }
 
-    /// Prints the document if the arguments ask for JSON.
+    /// Prints the document if the arguments ask for JSON, and the command has not printed its own.
     ///
     /// It looks at the arguments themselves, because the error may be that they cannot be parsed.
     func printIfRequested(by arguments: [String]) {
         guard arguments.prefix(while: { $0 != "--" }).contains("--json") else { return }
+        guard !Terminal.hasPrinted.load(ordering: .relaxed) else { return }
         try? Terminal.print(String(utf8: JSON.encode(self, snakeCase: true)))
     }
 }

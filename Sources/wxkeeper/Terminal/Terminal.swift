@@ -1,12 +1,17 @@
 import Basics
 import Glibc
+import Synchronization
 
 /// Unbuffered terminal output that filters out control characters.
 enum Terminal {
+    /// Whether `print` has been called.
+    static let hasPrinted = Atomic(false)
+
     /// Writes a line to standard output.
     ///
     /// - Throws: If the line was not written, so that `wxkeeper token > file` fails on a full disk.
     static func print(_ text: String) throws(CommandError) {
+        hasPrinted.store(true, ordering: .relaxed)
         let isWritten = write(line(text), to: STDOUT_FILENO)
         guard isWritten else { throw .cannotWrite("stdout") }
     }

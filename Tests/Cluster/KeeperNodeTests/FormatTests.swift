@@ -195,6 +195,7 @@ import Testing
         #"{"forcedRefreshEnded": {"client": "ops", "wasReplaced": true}}"#,
         #"{"loggedIn": {"client": "ops"}}"#,
         #"{"secretReplaced": {}}"#,
+        #"{"discardedEvents": {"client": "ops", "count": 3, "subscriber": "wx1/crm"}}"#,
         #"{"changed": {"_0": {"suspendedClient": {"_0": "shop"}}, "by": "ops"}}"#,
         #"{"changed": {"_0": {"resumedClient": {"_0": "shop"}}, "by": "ops"}}"#,
         #"{"mayHaveChanged": {"_0": {"addedApp": {"_0": "wx1"}}, "by": "ops"}}"#,

@@ -62,7 +62,7 @@ import Testing
         other.merge(entries.shuffled(using: &other.random) + entries)
 
         #expect(other.registry.digest == node.registry.digest)
-        #expect(other.registry.auditRecords { _ in true }.map(\.atMs) == Array((101...2100).reversed()))
+        #expect(other.registry.auditRecords.map(\.atMs).sorted() == Array(101...2100))
     }
 
     @Test mutating func `logins do not push out changes`() throws {
@@ -70,7 +70,7 @@ import Testing
 
         record((1...Registry.maxAuditedChanges + 1).map(login))
 
-        #expect(node.registry.auditRecords { $0.kind == .change }.count == 1)
+        #expect(node.registry.auditRecords.count { $0.kind == .change } == 1)
     }
 
     @Test mutating func `a full trail takes a record from a node whose clock is behind`() throws {
@@ -78,7 +78,7 @@ import Testing
 
         record([login(at: 5)])
 
-        #expect(node.registry.auditRecords { $0.atMs == 5 }.count == 1)
+        #expect(node.registry.auditRecords.count { $0.atMs == 5 } == 1)
     }
 
     @Test mutating func `every node imports an old change as the same entry`() throws {
@@ -86,7 +86,15 @@ import Testing
 
         node.merge([RegistryEntry(importing: old), RegistryEntry(importing: old)])
 
-        #expect(node.registry.auditRecords { _ in true } == [old])
+        #expect(node.registry.auditRecords == [old])
+    }
+
+    @Test func `a client's repeated logins are recorded five times a minute`() {
+        var filter = RepeatFilter()
+
+        let admitted = stride(from: 0, to: 120_000, by: 50).map(login).filter { filter.admits($0) }
+
+        #expect(admitted.count == 10)
     }
 
     // MARK: Helpers
@@ -106,4 +114,5 @@ import Testing
         entry.atMs = Int64(time)
         return entry
     }
+
 }

@@ -87,7 +87,7 @@ import Testing
             """#
         )
 
-        let record = try #require(node.registry.auditRecords { $0.address == "10.0.0.1" }.first)
+        let record = try #require(node.registry.auditRecords.first { $0.address == "10.0.0.1" })
         #expect(record.settings?.first == SettingChange(name: "can", old: "read", new: "admin"))
         #expect(record.settings?.last == SettingChange(name: "key", secret: true))
     }

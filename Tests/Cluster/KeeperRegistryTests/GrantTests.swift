@@ -39,6 +39,18 @@ import Testing
 
     // MARK: Removing an app
 
+    @Test(arguments: [#"["observe"]"#, #"["observe","operate"]"#])
+    mutating func `an observer that loses its last app does not become a monitor`(permissions: String) throws {
+        try node.make(.putApp("wx1"))
+        try node.make(.putClient("team", #"{"apps":["wx1"],"can":\#(permissions)}"#))
+
+        try node.make(.removeApp("wx1"))
+        try node.make(.putClient("team", #"{"can":["observe"]}"#))
+
+        let client = try #require(node.directory.client(id: "team"))
+        #expect(!Scope(of: client, in: node.directory).isEverything)
+    }
+
     @Test mutating func `a client does not get a new app that has the name of a removed one`() throws {
         try node.make(weCom(corporation: "wwfirst"))
         let key = try node.makeKey(.putClient("shop", #"{"apps":["hr","wxfile"]}"#))

@@ -134,6 +134,19 @@ import Testing
         #expect((1..<80).contains(node.registry.records(missingFrom: behind).count))
     }
 
+    @Test mutating func `a suspended admin cannot make lasting keys on an isolated node`() throws {
+        let ops = try node.makeKey(.putClient("ops", #"{"can":["admin"]}"#))
+        try node.make(.putClient("deputy", #"{"can":["admin"]}"#))
+        var isolated = node.cutOff()
+        try node.make(.suspend("ops"))
+        isolated.now += 1
+        let deputy = try isolated.makeKey(.rotate("deputy", grace: .zero).by("ops", key: ops))
+
+        node.pull(from: isolated)
+
+        #expect(!node.accepts(deputy))
+    }
+
     @Test mutating func `a demoted admin cannot make lasting keys on an isolated node`() throws {
         let ops = try node.makeKey(.putClient("ops", #"{"can":["admin"]}"#))
         try node.make(.putClient("deputy", #"{"can":["admin"]}"#))

@@ -35,6 +35,15 @@ import Testing
         #expect(strandedCount == expected)
     }
 
+    @Test mutating func `a node that missed a discard records its events again`() {
+        records.recordOwn(report(holding: 3), lag: .zero, at: now)
+        records.forget(crm, except: [])
+
+        records.recordOwn(report(holding: 3), lag: .zero, at: now)
+
+        #expect(strandedCount == 3)
+    }
+
     @Test mutating func `an inbox that runs under a new name is no longer stranded`() {
         records.recordLastSeen(report(holding: 3))
 

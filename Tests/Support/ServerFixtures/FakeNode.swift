@@ -223,7 +223,7 @@ final class FakeNode: NodeAPI {
 
     func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: Member) async -> Int? { nil }
 
-    func removeMember(_ name: NodeName, isForced: Bool, for client: String) throws(RemovalRejection) -> MemberStatus {
+    func removeMember(_ name: NodeName, isForced: Bool) throws(RemovalRejection) -> MemberStatus {
         throw .unknown
     }
 

@@ -21,10 +21,11 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
     /// The store rejected a token because its call was no longer open.
     case storedLate
 
-    /// Stored by format 1, which did not record the outcome.
+    /// The entry says why it failed. Format 1 has no outcome.
     case forcedRefresh(client: String)
     case forcedRefreshEnded(client: String, wasReplaced: Bool)
     case requestedStepDown(client: String)
+    case discardedEvents(client: String, subscriber: String, count: Int)
     case loggedIn(client: String)
     /// A node has begun to write with another secret.
     case secretReplaced

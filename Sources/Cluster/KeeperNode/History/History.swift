@@ -15,13 +15,16 @@ package struct History: Sendable {
 
     /// Sorts entries into the lists, each of which takes the newest `limit`.
     package init(_ entries: [HistoryEntry] = [], limit: Int = .max) {
-        for entry in entries.sorted(by: { $0.atMs > $1.atMs }) where self[keyPath: Self.list(for: entry)].count < limit
-        {
-            self[keyPath: Self.list(for: entry)].append(entry)
+        // An entry is large, so sort the indices.
+        for index in entries.indices.sorted(by: { entries[$0].atMs > entries[$1].atMs }) {
+            let list = Self.list(for: entries[index])
+            if self[keyPath: list].count < limit {
+                self[keyPath: list].append(entries[index])
+            }
         }
     }
 
-    private static func list(for entry: HistoryEntry) -> WritableKeyPath<History, [HistoryEntry]> {
+    static func list(for entry: HistoryEntry) -> WritableKeyPath<History, [HistoryEntry]> {
         switch entry.kind {
         case .change, .secretRotation: \.changes
         case .login: \.logins

@@ -22,27 +22,40 @@ package struct HistoryQuery: Sendable {
     /// Whether a matching entry may be anywhere in its list.
     var isSelective: Bool { app != nil || client != nil || !scope.isEverything }
 
-    func matches(_ entry: HistoryEntry) -> Bool {
-        guard entry.atMs >= sinceMs, isInScope(entry) else { return false }
-        if let client, entry.client != client, entry.changedClient != client { return false }
-        let isTerm = entry.app == nil && ![.change, .secretRotation, .login].contains(entry.kind)
-        return app == nil || isTerm || entry.app?.app == app
+    /// Returns the matching entries, without what the scope does not cover.
+    func select(from entries: [HistoryEntry]) -> [HistoryEntry] {
+        guard !scope.isEverything else { return entries.filter(matches) }
+
+        // Until its apps were last set, a client or its id may have belonged to another team.
+        var joinedAt: [String: Int64] = [:]
+        for entry in entries where entry.settings?.contains(where: { $0.name == "apps" }) == true {
+            guard let client = entry.changedClient else { continue }
+            joinedAt[client] = max(entry.atMs, joinedAt[client, default: .min])
+        }
+        let visible = entries.filter { entry in
+            if let app = entry.app?.app { return scope.includes(app) }
+            guard let client = entry.changedClient ?? entry.client else { return true }
+            return scope.owns(client: client) && entry.atMs >= joinedAt[client, default: .min]
+        }
+        return visible.filter(matches).map(narrowed)
     }
 
-    /// Removes from a matching entry what the scope does not cover.
-    func narrowed(_ entry: HistoryEntry) -> HistoryEntry {
-        guard !scope.isEverything else { return entry }
+    private func matches(_ entry: HistoryEntry) -> Bool {
+        guard entry.atMs >= sinceMs else { return false }
+        if let client, entry.client != client, entry.changedClient != client { return false }
+        guard let app else { return true }
+        return entry.app?.app == app || History.list(for: entry) == \.terms
+    }
+
+    private func narrowed(_ entry: HistoryEntry) -> HistoryEntry {
         var entry = entry
         if entry.client.map(scope.owns(client:)) != true {
             entry.address = nil
         }
-        // The client may have had other apps.
-        entry.settings?.removeAll { $0.name == "apps" }
+        // The old values may be another team's.
+        if entry.settings?.contains(where: { $0.name == "apps" }) == true {
+            entry.settings = nil
+        }
         return entry
-    }
-
-    private func isInScope(_ entry: HistoryEntry) -> Bool {
-        if let app = entry.app?.app { return scope.includes(app) }
-        return (entry.changedClient ?? entry.client).map(scope.owns(client:)) ?? true
     }
 }

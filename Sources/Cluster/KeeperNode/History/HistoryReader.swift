@@ -32,9 +32,8 @@ struct HistoryReader: Sendable {
         let length = needsAllEntries ? Self.fullLength : Self.shortLength
         let stored = await reads.value(for: length) { await load(length: length) }
 
-        var entries = registrar.state.registry.auditRecords(where: query.matches)
-        entries += ((try? stored.get()) ?? []).filter(query.matches)
-        var history = History(entries.map(query.narrowed), limit: query.limit)
+        let audited = registrar.state.registry.auditRecords
+        var history = History(query.select(from: audited + ((try? stored.get()) ?? [])), limit: query.limit)
         if case .failure(let error) = stored {
             history.error = error
         }

@@ -90,8 +90,8 @@ final class MemberMonitor: Sendable {
         return isUpdated == true
     }
 
-    /// See `NodeAPI.removeMember(_:isForced:for:)`.
-    func remove(_ name: NodeName, isForced: Bool, for client: String) async throws(RemovalRejection) -> MemberStatus {
+    /// See `NodeAPI.removeMember(_:isForced:)`.
+    func remove(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> MemberStatus {
         await synchronize()
         guard let target = table.node.view[name] else { throw .unknown }
         guard target.state != .up else { throw .running }
@@ -104,8 +104,8 @@ final class MemberMonitor: Sendable {
                 if target.state == .lost, membership.roster.contains(target.member) {
                     membership.roster.recordLoss(of: name, lastSeenAt: time)
                 }
-                let isRemoved = membership.roster.remove(name, at: time)
-                return isRemoved ? [.nodeRemoved(name, by: client)] : []
+                _ = membership.roster.remove(name, at: time)
+                return []
             }
         }
         guard let result else { throw .storeFailed(.closed) }

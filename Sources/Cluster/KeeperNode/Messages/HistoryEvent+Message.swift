@@ -95,6 +95,15 @@ extension HistoryEvent {
                     ? Localized(en: "\(client) forced a refresh", zh: "\(client) 执行了手动刷新")
                     : Localized(en: "\(client) forced a refresh, which changed nothing", zh: "\(client) 执行了手动刷新，但没有换新")
             )
+        case .discardedEvents(let client, let subscriber, let count):
+            Message(
+                code: "callback.discarded",
+                severity: .info,
+                summary: Localized(
+                    en: "\(client) discarded the backlog of \(subscriber) (\(count))",
+                    zh: "\(client) 丢弃了 \(subscriber) 积压的 \(count) 个事件"
+                )
+            )
         case .loggedIn(let client):
             Message(
                 code: "console-login",
@@ -157,7 +166,7 @@ extension HistoryEvent {
             nil
         case .forcedRefresh, .forcedRefreshEnded, .requestedStepDown, .loggedIn, .secretReplaced:
             nil
-        case .changed, .mayHaveChanged:
+        case .discardedEvents, .changed, .mayHaveChanged:
             nil
         }
     }

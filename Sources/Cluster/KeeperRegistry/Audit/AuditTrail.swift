@@ -14,6 +14,7 @@ struct AuditTrail: Sendable {
             case .change, .secretRotation: self = .changes
             case .operatorRequest: self = .operations
             case .login: self = .logins
+            case .membership where record.client != nil: self = .operations
             case .takeover, .stepDown, .crash, .membership, .rotation, .repair: return nil
             }
         }

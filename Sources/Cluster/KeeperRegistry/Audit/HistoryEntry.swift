@@ -16,7 +16,7 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case membership
         case rotation
         case repair
-        /// A forced refresh, or a request to step down.
+        /// A forced refresh, a request to step down, or discarding events.
         case operatorRequest = "operator-request"
         /// An administrator has changed an app or a client.
         case change
@@ -94,7 +94,7 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case .diedEarly: .repair
         case .nodeCrashed: .crash
         case .nodeLost, .nodeRemoved: .membership
-        case .forcedRefresh, .forcedRefreshEnded, .requestedStepDown: .operatorRequest
+        case .forcedRefresh, .forcedRefreshEnded, .requestedStepDown, .discardedEvents: .operatorRequest
         case .changed, .mayHaveChanged: .change
         case .loggedIn: .login
         case .secretReplaced: .secretRotation
@@ -103,10 +103,11 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
 
     package var outcome: Outcome {
         switch event {
-        case .diedEarly, .forcedRefresh, .requestedStepDown, .mayHaveChanged: .started
+        case .diedEarly, .requestedStepDown, .mayHaveChanged: .started
         case .tookLease, .resigned, .lostLease, .fetched, .changed, .nodeRemoved, .loggedIn, .secretReplaced:
             .succeeded
-        case .forcedRefreshEnded: failure == nil ? .succeeded : .failed
+        case .forcedRefreshEnded, .discardedEvents: .succeeded
+        case .forcedRefresh: failure == nil ? .started : .failed
         case .fetchFailed, .storedLate, .nodeCrashed, .nodeLost: .failed
         }
     }

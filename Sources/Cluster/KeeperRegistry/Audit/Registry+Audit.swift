@@ -5,13 +5,12 @@ package import KeeperCore
 extension Registry {
     package static let maxAuditedChanges = 10_000
 
-    /// Returns the matching records, newest first.
-    package func auditRecords(where isIncluded: (HistoryEntry) -> Bool) -> [HistoryEntry] {
-        let found = entries.values.compactMap { entry -> (record: HistoryEntry, counter: Int)? in
-            guard case .audit(let record) = entry.content, isIncluded(record) else { return nil }
-            return (record, entry.header.version.counter)
+    /// The records, in no particular order.
+    package var auditRecords: [HistoryEntry] {
+        entries.values.compactMap { entry in
+            guard case .audit(let record) = entry.content else { return nil }
+            return record
         }
-        return found.sorted { ($0.record.atMs, $0.counter) > ($1.record.atMs, $1.counter) }.map(\.record)
     }
 
     /// Returns the entries for new records, which follow all known ones even if a clock is wrong.
@@ -62,9 +61,25 @@ extension ChangeRequest {
 
     /// Returns the records of a change that turns one registry into the other.
     func records(of change: Change, from old: Registry, to new: Registry) -> [HistoryEntry] {
-        var summary = record(of: change.summary)
         let settings = SettingChange.all(from: old.entry(defining: item), to: new.entry(defining: item))
+        var summary = record(of: settings.isEmpty ? change.summary : change.summary.withoutSettingNames)
         summary.settings = settings.isEmpty ? nil : settings
-        return [summary] + change.details.map { record(of: $0) }
+        // Readers sort by time, so make the details follow the summary.
+        return [summary]
+            + change.details.enumerated().map { index, detail in
+                var record = record(of: detail)
+                record.atMs += Int64(index) + 1
+                return record
+            }
+    }
+}
+
+extension DirectoryChange {
+    fileprivate var withoutSettingNames: DirectoryChange {
+        switch self {
+        case .editedClient(let id, _): .editedClient(id, keys: [])
+        case .editedApp(let id, let keys) where keys != ["secret"]: .editedApp(id, keys: [])
+        default: self
+        }
     }
 }

@@ -121,7 +121,6 @@ extension Message {
         )
     }
 
-    /// `example` is a valid value.
     private static let feature = Localized(en: "the call log", zh: "调用记录")
 }
 

@@ -196,17 +196,6 @@ extension Message {
         )
     }
 
-    package static func eventsDiscarded(count: Int, of subscriber: Subscriber.ID, by client: String) -> Message {
-        Message(
-            code: "callback.discarded",
-            severity: .info,
-            summary: Localized(
-                en: "\(client) discarded the backlog of \(subscriber) (\(count))",
-                zh: "\(client) 丢弃了 \(subscriber) 积压的 \(count) 个事件"
-            )
-        )
-    }
-
     package static let callbackURLChecked = Message(
         code: "callback.checked",
         severity: .info,

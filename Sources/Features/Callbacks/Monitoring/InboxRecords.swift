@@ -49,9 +49,11 @@ struct InboxRecords {
 
     /// Records this node's report, unless that has not changed or its record is younger than `lag`.
     mutating func recordOwn(_ report: NodeReport, lag: Duration, at now: Date) {
-        if let recordedAt = record(of: report)?.report.changedAt {
-            let isRecent = abs(now.timeIntervalSince(recordedAt)) < lag.inSeconds
-            if isRecent || recordedAt == report.changedAt { return }
+        if let recorded = record(of: report)?.report {
+            let isRecent = abs(now.timeIntervalSince(recorded.changedAt)) < lag.inSeconds
+            // A discard that did not reach this node has taken a queue out of its record.
+            let isWhole = recorded.queues.count == report.durablePart.queues.count
+            if isRecent || (recorded.changedAt == report.changedAt && isWhole) { return }
         }
         replaceRecord(with: report)
     }

@@ -4,15 +4,16 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
+import KeeperRegistry
 import Localization
-import Logging
 
 /// Shows operators the state of the subscribers, and lets them retry or discard a backlog.
 struct InboxController: Sendable {
     let broker: EventBroker
     let renderQueue: RenderQueue
     let operationSlots: Slots
-    let logger: Logger
+    let node: any NodeAPI
 
     /// `GET /inbox`.
     func show(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
@@ -50,8 +51,13 @@ struct InboxController: Sendable {
         } catch {
             throw .inboxUnavailable(error)
         }
-        let metadata: Logger.Metadata = ["audit": .stringConvertible(true), "client": "\(client.id)"]
-        logger.log(.eventsDiscarded(count: result.discarded, of: subscriber, by: client.id), metadata: metadata)
+        let event = HistoryEvent.discardedEvents(
+            client: client.id,
+            subscriber: subscriber.description,
+            count: result.discarded
+        )
+        let author = HistoryEntry.Author(client: client.id, address: context.requester.address.description)
+        node.record(HistoryEntry(event, by: author, app: CredentialID(subscriber.app)))
         return Response(json: result)
     }
 

@@ -22,7 +22,13 @@ extension Alarm {
             let byAdvice = sameCause.grouped(by: \.cause.advice)
             return byAdvice.count <= maxAlarmsPerCause ? byAdvice : [sameCause]
         }
-        return groups.prefix(maxOutcomeAlarms).map { Alarm(about: $0, directory: directory) }
+        return groups.prefix(maxOutcomeAlarms).map { group in
+            var alarm = Alarm(about: group, directory: directory)
+            alarm.parts = group.compactMap { failing in
+                failing.series.owner(in: directory).map(Alarm(about: [failing], directory: directory).owned(by:))
+            }
+            return alarm
+        }
     }
 
     private init(about group: [FailingSeries], directory: Directory) {
@@ -34,21 +40,25 @@ extension Alarm {
         // The name must not change as more of the group becomes due, or the alarm would be sent again.
         subject.name = series.min()
         isConsoleOnly = !first.isDueForWebhook
-        if group.count > 1 {
-            parts = group.map { Alarm(about: [$0], directory: directory) }
-        } else if app == nil {
-            owner = first.series.program.owner
-        }
     }
 }
 
-extension OutcomeSeries.Program {
-    fileprivate var owner: DirectoryItem? {
-        switch self {
-        case .client(let id): .client(id)
-        // The id is `APPID/NAME`.
-        case .subscriber(let id): .app(AppID(String(id.prefix { $0 != "/" })))
-        case .weChat, .keyless, .rejectedKey, .unauthenticated: nil
+extension OutcomeSeries {
+    /// The app or client whose team may know of these requests.
+    ///
+    /// Nil if the sender has only claimed the app, and so may belong to another team.
+    fileprivate func owner(in directory: Directory) -> DirectoryItem? {
+        switch program {
+        case .client(let id):
+            guard let app = app.flatMap(directory.app(id:))?.id else { return .client(id) }
+            return directory.client(id: id)?.mayUse(app) == false ? nil : .app(app)
+        case .subscriber(let id):
+            // The id is `APPID/NAME`.
+            return .app(AppID(String(id.prefix { $0 != "/" })))
+        case .weChat:
+            return app.map { .app(AppID($0)) }
+        case .keyless, .rejectedKey, .unauthenticated:
+            return nil
         }
     }
 }

@@ -269,6 +269,7 @@ extension Message {
         advice: Localized(en: "try again shortly, or add nodes", zh: "请稍后重试，或增加节点")
     )
 
+    /// `example` is a valid value.
     package static func badValue(name: String, example: String) -> Message {
         Message(
             code: "bad-value",

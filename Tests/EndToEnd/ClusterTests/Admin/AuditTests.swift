@@ -66,12 +66,13 @@ import WeChatSimulator
 
             try await cluster.admin(0).run("client", "revoke", "caller").checked()
 
-            for text in ["admin revoked client caller", "admin forced a refresh"] {
+            for text in ["admin revoked client caller", "admin requested a forced refresh"] {
                 try await eventually(cluster.admin(1), shows: text, at: "/history")
             }
             let command = try await cluster.admin(1).run("history", "--client", "admin")
-            #expect(command.output.contains(/forced a refresh, which changed nothing \(.*45009/))
+            #expect(command.output.contains(/requested a forced refresh \(.*45009/))
             #expect(command.terminationStatus == .exited(1) && command.errors.contains("token events are missing"))
+            #expect(try await cluster.admin(1).run("history", "--json").output.split(separator: "\n").count == 1)
         }
     }
 

@@ -99,8 +99,8 @@ import WeChatSimulator
             let ours = try await cluster.addClient("ours", "--apps", "wxours", "--can", Self.everyPermission)
             let rival = try await cluster.addClient("rival", "--apps", "wxrival", "--can", Self.everyPermission)
             let shared = try await cluster.addClient("shared", "--apps", "wxours,wxrival", "--can", "call")
-            try await cluster.addClient("moved", "--apps", "wxrival")
-            try await cluster.admin(0).run("client", "set", "moved", "--apps", "wxours").checked()
+            try await cluster.addClient("moved", "--apps", "wxrival", "--from", Self.rivalAddress)
+            try await cluster.admin(0).run("client", "set", "moved", "--apps", "wxours", "--unset", "from").checked()
             try await cluster.admin(0).send("PUT", "/admin/apps/wxrival2", json: #"{"api":"none"}"#)
 
             let fromRival = ["X-Forwarded-For": Self.rivalAddress]

@@ -216,9 +216,12 @@ function accessNote(can) {
 
 function chosenApps(values, client) {
   if (chosenPermissions(values).includes("admin")) return "all";
-  if (values.get("role") === "monitor") return client.apps;
-  if (values.get("scope") === "some") return listValue(values, "apps") ?? [];
-  return "all";
+  const isMonitor = values.get("role") === "monitor";
+  if (!isMonitor && values.get("scope") !== "some") return "all";
+  const apps = isMonitor ? client.apps : listValue(values, "apps") ?? [];
+  // An observer with an empty list sees every app, which an edit must not grant in passing.
+  const maySeeAll = isMonitor && (!client.id || roleOf(client.can) === "monitor");
+  return apps.length === 0 && roleOf(chosenPermissions(values)) === "monitor" && !maySeeAll ? "none" : apps;
 }
 
 /** The form as a merge patch, in which null resets a key. */
