@@ -159,7 +159,7 @@ private struct RandomHistory {
     private mutating func trackSuspensions(in change: Change, madeAt node: TestRegistry) {
         switch change.summary {
         case .suspendedClient(let client) where !change.isIdle:
-            openSuspensions[change.entries[0].hash] = client
+            openSuspensions[change.entries[change.entries.count - 1].hash] = client
         case .resumedClient(let client), .addedClient(let client):
             for entry in node.registry.entries.values where openSuspensions[entry.hash] == client {
                 openSuspensions[entry.hash] = nil

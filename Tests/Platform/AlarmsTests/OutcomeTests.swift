@@ -61,11 +61,11 @@ import Testing
     private var cluster = Cluster()
 
     @Test mutating func `a team does not see a stranger that asks for its app`() throws {
-        cluster.run(for: 360) { _ in [failed(by: .rejectedKey(address: "10.9.9.9", hash: "ab"))] }
-        let team = Client(id: "ours", key: Secret("key"), apps: [AppID("wx1")], permissions: [.observe, .read])
+        cluster.run(for: 360) { _ in [failed(by: .rejectedKey(address: "10.9.9.9", hash: "ab"), app: "wxshop")] }
+        let team = Client(id: "ours", key: Secret("key"), apps: [AppID("wxshop")], permissions: [.observe, .read])
         let alarms = try cluster.alarms()
 
-        #expect(alarms.map(\.credentialID?.app) == [AppID("wx1")])
+        #expect(alarms.map(\.credentialID?.app) == [AppID("wxshop")])
         #expect(alarms.limited(to: Scope(of: team, in: Directory(try makeConfiguration("")))).isEmpty)
     }
 

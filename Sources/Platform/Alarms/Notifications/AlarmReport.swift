@@ -29,6 +29,7 @@ package struct AlarmReport: Sendable {
         self.isFlapping = isFlapping
         alarms = [alarm]
         alarms[0].message.quote = nil
+        alarms[0].parts = nil
     }
 
     var kind: String { alarms[0].kind }
