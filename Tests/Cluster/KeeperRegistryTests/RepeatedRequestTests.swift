@@ -32,10 +32,10 @@ import Testing
     }
 
     @Test mutating func `a PUT that only spells the settings differently makes no version`() throws {
-        try node.make(.putClient("shop", #"{"apps":"all","can":["call","login"]}"#))
+        try node.make(.putClient("shop", #"{"apps":"all","can":["login","call"]}"#))
         let digest = node.registry.digest
 
-        let change = try node.make(.putClient("shop", #"{"can":["login","call"],"limits":{"reports":"20/s"}}"#))
+        let change = try node.make(.putClient("shop", #"{"can":["call","login"],"limits":{"reports":"20/s"}}"#))
 
         #expect(change.isIdle)
         #expect(node.registry.digest == digest)
