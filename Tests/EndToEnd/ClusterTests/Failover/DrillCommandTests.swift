@@ -14,11 +14,11 @@ import WeChatSimulator
     }
 
     @Test func `the drill passes through the shipped balancers without a new token`() async throws {
-        let key = "the-key-for-one-app-only"
+        let key = "the-key-of-the-drill"
         try await withCluster {
             $0.apps.append(LabApp(classic, .classic))
             $0.balancers = Balancer.installed
-            $0.clients = ["{ id: drill, key: { value: \(key) }, apps: [\(classic)], can: [read, observe, operate] }"]
+            $0.clients = ["{ id: drill, key: { value: \(key) }, apps: all, can: [read, observe, operate] }"]
         } do: { cluster in
             let node = cluster.nodes[0].http
             let before = await [node.token(of: stable), node.token(of: classic)]
@@ -34,6 +34,19 @@ import WeChatSimulator
                 #expect(try JSON.decode(from: output.utf8) == Counts(failed: 0, takeovers: 3, rotations: 0))
             }
             #expect(await [node.token(of: stable), node.token(of: classic)] == before)
+        }
+    }
+
+    @Test func `a drill needs all apps`() async throws {
+        try await withCluster {
+            $0.nodes = 2
+        } do: { cluster in
+            try await cluster.waitForHeartbeats()
+            let key = try await cluster.addClient("team", "--apps", stable, "--can", "read,observe,operate")
+
+            let drill = try await cluster.front.using(key: key).run("drill")
+
+            #expect(drill.terminationStatus != .exited(0) && drill.errors.contains("apps: all"))
         }
     }
 
