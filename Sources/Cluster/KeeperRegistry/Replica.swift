@@ -215,13 +215,13 @@ struct Replica: Sendable {
         for entry in change.entries {
             next.merge(entry)
         }
-        // The records are written together with the change, in its first batch, so that it never lacks them.
+        // The last entries go to the log in one batch, so the change never gets there without its summary.
         change.records = request.records(of: change, from: state.registry, to: next)
         let audit = next.entries(recording: change.records, versionID: .random(in: 0 ... .max))
         for entry in audit {
             next.merge(entry)
         }
-        let entries = change.entries.dropLast() + audit + change.entries.suffix(1)
+        let entries = change.entries.dropLast() + audit.reversed() + change.entries.suffix(1)
         guard try await store(Array(entries), of: change, resultingIn: next) else { return nil }
 
         state.registry = next

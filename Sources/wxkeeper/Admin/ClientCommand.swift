@@ -316,7 +316,7 @@ extension ClientReply {
 
     fileprivate var appsText: String {
         guard let appids = apps.items?.compactMap(\.string) else { return apps.string ?? "-" }
-        guard !appids.isEmpty else { return "-" }
+        guard !appids.isEmpty else { return can == ["observe"] ? "(monitor)" : "-" }
         let listed = appids.prefix(Self.maxListed).joined(separator: ",")
         return appids.count > Self.maxListed ? "\(listed),+\(appids.count - Self.maxListed)" : listed
     }

@@ -19,6 +19,11 @@ enum DrillPhrase {
         )
     }
 
+    static let needsAllApps = Localized(
+        en: "a drill affects the whole cluster; use an admin's key, or a client that has `apps: all`",
+        zh: "演练会影响整个集群，请改用管理员密钥，或 `apps: all` 的客户端"
+    )
+
     static let nothingToRead = Localized(
         en: "none of this key's apps has a token to read; check `wxkeeper status` and the client's apps",
         zh: "该密钥能访问的应用都没有可读取的 token，请查看 `wxkeeper status`，并核对客户端的 apps"

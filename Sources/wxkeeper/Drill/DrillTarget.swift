@@ -28,6 +28,9 @@ struct DrillTarget {
     /// Unless the drill `willStepDown`, the cluster's problems are only printed as warnings.
     init(_ remote: RemoteOptions, willStepDown: Bool) async throws {
         let overview = try await Self.overview(at: remote)
+        if willStepDown, !overview.hasAllApps {
+            throw CommandError(.failed, DrillPhrase.needsAllApps)
+        }
         if willStepDown, !overview.obstacles.isEmpty {
             throw CommandError(.failed, DrillPhrase.notStarted(overview.obstacles))
         }

@@ -9,11 +9,12 @@ package enum AdminPhrase {
         return Localized(
             en: """
                 not yet confirmed by \(list); such a node keeps using the old keys and settings until it reaches Redis \
-                or a node that has the change. If it is retired, run `wxkeeper node remove NAME`
+                or a node that has the change. An older version may need an upgrade first. If it is retired, run \
+                `wxkeeper node remove NAME`
                 """,
             zh: """
                 以下节点尚未确认：\(list)。它们连上 Redis 或已同步的节点后会自动生效，在此之前仍使用旧的密钥和配置。\
-                如果节点已停用，请用 `wxkeeper node remove NAME` 移除
+                旧版本的节点可能需要先升级。如果节点已停用，请用 `wxkeeper node remove NAME` 移除
                 """
         )
     }
@@ -23,7 +24,7 @@ package enum AdminPhrase {
     }
 
     static func unchanged(_ item: DirectoryItem) -> Localized {
-        Localized(en: "Nothing to do: \(item) is unchanged.", zh: "\(item) 已是目标状态，未做修改。")
+        Localized(en: "Nothing to do: \(item) is unchanged.", zh: "\(item) 没有变化，未做修改。")
     }
 
     package static let nothingToSet = Localized(
@@ -58,9 +59,13 @@ package enum AdminPhrase {
         Localized(
             en: """
                 client \(id) already exists, with another key or other settings; see them with \
-                `wxkeeper client show \(id)`, and change the settings with `wxkeeper client set`
+                `wxkeeper client show \(id)`, and change the settings with `wxkeeper client set`. To replace its key \
+                with your own, revoke it and add it again
                 """,
-            zh: "客户端 \(id) 已存在，但密钥或配置不同。可以用 `wxkeeper client show \(id)` 查看，用 `wxkeeper client set` 修改配置"
+            zh: """
+                客户端 \(id) 已存在，但密钥或配置不同。可以用 `wxkeeper client show \(id)` 查看，用 `wxkeeper client set` 修改配置。\
+                要换成自备的新密钥，请先吊销再重新添加
+                """
         )
     }
 

@@ -66,7 +66,8 @@ struct HistoryCommand: AsyncParsableCommand {
         if since.hasSuffix("d"), let days = UInt16(since.dropLast()) { return now - Double(days) * 86_400 }
         if let day = Date(day: since) { return day - Double(day.localUTCOffset) }
         if let time = Date(rfc3339: since) { return time }
-        throw CommandError(.usage, CommandPhrase.invalidValue(in: "--since", RemotePhrase.sinceRule))
+        let rule = Localized(en: "use \(RemotePhrase.sinceRule)", zh: "请填写\(RemotePhrase.sinceRule)")
+        throw CommandError(.usage, CommandPhrase.invalidValue(in: "--since", rule))
     }
 
     private func describe(_ history: HistoryDocument) -> String {

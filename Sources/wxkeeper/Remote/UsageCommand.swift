@@ -41,12 +41,14 @@ struct UsageCommand: AsyncParsableCommand {
             calls: document.hours.map(\.calls).reduce(0, +),
             failed: document.hours.map(\.failed).reduce(0, +)
         )
-        guard !document.usage.isEmpty else { return total.translated }
+        // A confined client gets no hours, and so no total.
+        let hasTotal = !document.hours.isEmpty
+        if document.usage.isEmpty, hasTotal { return total.translated }
 
         var table = TextTable(columns: TrafficPhrase.usageColumns)
         for row in document.usage {
             table.add(row.client.orDash, row.appid.orDash, row.path, "\(row.calls)", "\(row.failed)")
         }
-        return table.text + "\n\n" + total.translated
+        return hasTotal ? table.text + "\n\n" + total.translated : table.text
     }
 }

@@ -52,6 +52,18 @@ import Testing
         #expect(changes == [SettingChange(name: "calls", old: "…", new: "…, /xpay/")])
     }
 
+    @Test mutating func `removing an app records what that does to its clients`() throws {
+        try node.make(.putApp("wx1"))
+        try node.make(.putClient("shop", #"{"apps":["wx1","wxfile"]}"#))
+        let before = node.registry
+        let request = ChangeRequest.removeApp("wx1")
+
+        let record = try #require(request.records(of: node.make(request), from: before, to: node.registry).last)
+
+        #expect(record.changedClient == "shop")
+        #expect(record.settings == [SettingChange(name: "apps", old: "wx1, wxfile", new: "wxfile")])
+    }
+
     // MARK: The limit
 
     @Test mutating func `nodes keep the same newest records, in whatever order they get them`() throws {

@@ -251,7 +251,7 @@ extension Registrar.State {
                     _ = try await registrar.commit(.putClient("shop\(number)", #"{"apps":["wxnew"]}"#))
                 }
                 _ = try await registrar.commit(.removeApp("wxnew"))
-                try await harness.waitForLog(ofLength: 3 * 211 + 1)
+                try await harness.waitForLog(ofLength: 4 * 211)
             }
 
             let clients = try await harness.run("b").directory.configuration.clients

@@ -47,6 +47,9 @@ package struct ClusterStatus: Decodable, Sendable {
     var listing: Listing
     var clientApps: [String]?
 
+    /// Whether the key may act on the whole cluster.
+    package var hasAllApps: Bool { clientApps == nil }
+
     /// The number of running nodes.
     package var nodeCount: Int { nodes.count }
 

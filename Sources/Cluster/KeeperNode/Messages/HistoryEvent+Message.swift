@@ -181,9 +181,10 @@ extension [SettingChange] {
     /// The changes in one line, such as `can: read → admin; key: changed`.
     package func text(in language: Language) -> String {
         let changed = Localized(en: "changed", zh: "已更改").text(in: language)
+        let unset = Localized(en: "unset", zh: "未设置").text(in: language)
         let lines = map { change in
-            let values = change.secret == true ? changed : "\(change.old ?? "-") → \(change.new ?? "-")"
-            return "\(change.name): \(values)"
+            let values = [change.old, change.new ?? unset].compactMap(\.self).joined(separator: " → ")
+            return "\(change.name): \(change.secret == true ? changed : values)"
         }
         return lines.joined(separator: "; ")
     }

@@ -59,18 +59,25 @@ extension ChangeRequest {
         return record
     }
 
-    /// Returns the records of a change that turns one registry into the other.
+    /// Returns the records of a change that turns one registry into the other, starting with its summary.
     func records(of change: Change, from old: Registry, to new: Registry) -> [HistoryEntry] {
-        let settings = SettingChange.all(from: old.entry(defining: item), to: new.entry(defining: item))
-        var summary = record(of: settings.isEmpty ? change.summary : change.summary.withoutSettingNames)
-        summary.settings = settings.isEmpty ? nil : settings
-        // Readers sort by time, so make the details follow the summary.
-        return [summary]
-            + change.details.enumerated().map { index, detail in
-                var record = record(of: detail)
-                record.atMs += Int64(index) + 1
-                return record
-            }
+        func record(of summary: DirectoryChange, withSettingsOf item: DirectoryItem) -> HistoryEntry {
+            let settings = SettingChange.all(from: old.entry(defining: item), to: new.entry(defining: item))
+            var record = self.record(of: settings.isEmpty ? summary : summary.withoutSettingNames)
+            record.settings = settings.isEmpty ? nil : settings
+            return record
+        }
+
+        var details = change.details.map { self.record(of: $0) }
+        // Removing an app takes it out of its clients' lists.
+        for case .item(.client(let id)) in change.entries.map(\.header.name) where item != .client(id) {
+            details.append(record(of: .editedClient(id, keys: []), withSettingsOf: .client(id)))
+        }
+        // Readers sort by time.
+        for index in details.indices {
+            details[index].atMs += 1
+        }
+        return [record(of: change.summary, withSettingsOf: item)] + details
     }
 }
 

@@ -31,9 +31,10 @@ extension SettingChange {
             if oldShown[name] != newShown[name] {
                 return SettingChange(name: name, from: oldShown[name], to: newShown[name])
             }
-            // A subscriber has the app's keys unless it is given its own.
+            // A subscriber has the app's keys unless it is given its own, and a client's key comes and goes with it.
             let isInherited = name.hasPrefix("callback.subscribers.") && newShown[name] == nil
-            return isInherited ? nil : SettingChange(name: name, secret: true)
+            let isImplied = name == "key" && (old == nil || new == nil)
+            return isInherited || isImplied ? nil : SettingChange(name: name, secret: true)
         }
     }
 

@@ -10,7 +10,7 @@ extension Alarm {
             severity: .warning,
             summary: Localized(
                 en: "client \(client) is in use, and expires at the end of \(lastDay) (UTC)",
-                zh: "客户端 \(client) 仍在使用，有效期至 \(lastDay)（UTC）"
+                zh: "客户端 \(client) 将于 \(lastDay)（UTC）到期，但仍在使用"
             ),
             advice: Localized(en: "if it is needed after that, set a later date", zh: "如果之后还要使用，请延长有效期")
                 + .howToChange(client: client, option: "--until")

@@ -56,7 +56,7 @@ extension Message {
             severity: .warning,
             summary: Localized(en: "client \(client) is suspended", zh: "客户端 \(client) 已被暂停"),
             advice: Localized(
-                en: "an admin can let it work again with `wxkeeper client resume \(client)`",
+                en: "an admin can resume it with `wxkeeper client resume \(client)`",
                 zh: "如需恢复，请管理员执行 `wxkeeper client resume \(client)`"
             )
         )

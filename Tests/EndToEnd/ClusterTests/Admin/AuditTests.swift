@@ -44,7 +44,7 @@ import WeChatSimulator
             #expect(events[0] == "ops requested a step-down")
             #expect(events[1] == "ops forced a refresh")
             #expect(events[2].hasPrefix("ops added app wxloot (") && events[2].contains("secret: changed"))
-            #expect(events[3].hasPrefix("ops added client shadow (") && events[3].contains("can: - → admin"))
+            #expect(events[3].hasPrefix("ops added client shadow (") && events[3].contains("can: admin"))
             #expect(events[4] == "ops logged in to the console")
             #expect(table.contains("admin added client ops") && !table.contains("innocent"))
             #expect(!table.contains("0123456789abcdef"))

@@ -36,8 +36,8 @@ function eventItem(entry) {
 }
 
 function settingLine(setting) {
-  const values = setting.secret ? t("changed", "已更改") : `${setting.old ?? "–"} → ${setting.new ?? "–"}`;
-  return small(code(setting.name), " ", values);
+  const values = [setting.old, setting.new ?? t("unset", "未设置")].filter(Boolean).join(" → ");
+  return small(code(setting.name), t(": ", "："), setting.secret ? t("changed", "已更改") : values);
 }
 
 function isAboutLease(entry) {

@@ -32,6 +32,7 @@ function permissionBadges(client) {
 
 function appsOfClient(client, limit) {
   if (client.apps === "all") return t("All apps", "全部应用");
+  if (client.apps.length === 0 && client.can.join() === "observe") return t("All (view only)", "全部（仅查看）");
   if (client.apps === "none" || client.apps.length === 0) return t("None", "无");
   const links = client.apps.slice(0, limit).map((appid, index) => [index > 0 && t(", ", "、"), appLink(appid)]);
   return [links, client.apps.length > limit && ` +${client.apps.length - limit}`];

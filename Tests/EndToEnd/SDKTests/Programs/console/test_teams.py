@@ -50,5 +50,5 @@ def test_finds_who_changed_a_client(cluster, operator):
     operator.fill("[name=client]", "shop")
 
     expect(operator.page.locator("#audit li")).to_have_count(2)
-    operator.expect_text("#audit li", "can read, refresh → call")
+    operator.expect_text("#audit li", "read, refresh → call")
     operator.expect_text("#audit li", "127.0.0.1")
