@@ -144,6 +144,7 @@ package struct Registry: Sendable {
         var endedSessions: [String: Int] = [:]
         var previousKeys: [PreviousCallbackKeys] = []
         var suspendedClients: Set<String> = []
+        var removalTimes: [AppID: Int] = [:]
         for (name, entry) in entries {
             switch (name, amended(entry).content) {
             case (_, .app(var app)) where !file.contains(.app(app.id)):
@@ -160,6 +161,9 @@ package struct Registry: Sendable {
                 previousKeys.append(PreviousCallbackKeys(keys.pair, end: min(keys.end, expiry(ofKey: digest) ?? .max)))
             case (.suspension(_, let client), .suspension(isLifted: false)):
                 suspendedClients.insert(client)
+            case (_, .audit(let record)):
+                guard case .changed(.removedApp(let id), _) = record.event else { break }
+                removalTimes[id] = max(Int(record.atMs), removalTimes[id, default: 0])
             default:
                 break
             }
@@ -174,7 +178,8 @@ package struct Registry: Sendable {
             mayBeIncomplete: !hasSynchronized && file.configuration.hasAdmin,
             formerOwners: formerOwners,
             endedSessions: endedSessions,
-            previousCallbackKeys: previousKeys
+            previousCallbackKeys: previousKeys,
+            removalTimes: removalTimes
         )
     }
 

@@ -35,7 +35,7 @@ struct ClientOptions: ParsableArguments {
 
     @Option(
         parsing: .upToNextOption,
-        help: ArgumentHelp(en: "The appids the client can access, or 'all'.", zh: "可以访问的 appid，或 all。")
+        help: ArgumentHelp(en: "The appids the client can access, 'all' or 'none'.", zh: "可以访问的 appid，或 all、none。")
     )
     var apps: [String] = []
 
@@ -89,6 +89,11 @@ struct ClientOptions: ParsableArguments {
     /// Returns the settings specified on the command line.
     func settings() throws(CommandError) -> [String: JSONValue] {
         guard role == nil || can.isEmpty else { throw CommandError(.usage, AdminPhrase.roleOrPermissions) }
+
+        // An empty list, from a variable that is not set, would let an observer see every app.
+        guard apps.isEmpty || !apps.splitAtCommas.isEmpty else {
+            throw CommandError(.usage, CommandPhrase.invalidValue(in: "--apps", AdminPhrase.appsRule))
+        }
 
         var settings: [String: JSONValue] = [:]
         settings["apps"] = apps == ["all"] || apps == ["none"] ? .text(apps[0]) : JSONValue(optionValues: apps)

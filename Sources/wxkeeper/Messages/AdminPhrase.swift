@@ -27,6 +27,8 @@ package enum AdminPhrase {
         Localized(en: "Nothing to do: \(item) is unchanged.", zh: "\(item) 没有变化，未做修改。")
     }
 
+    static let appsRule = Localized(en: "the value is empty; give appids, all or none", zh: "不能为空，请填写 appid、all 或 none")
+
     package static let nothingToSet = Localized(
         en: "nothing to change: specify at least one option (see --help)",
         zh: "没有要修改的内容：请至少指定一个选项，见 --help"

@@ -33,7 +33,7 @@ package struct HistoryQuery: Sendable {
             joinedAt[client] = max(entry.atMs, joinedAt[client, default: .min])
         }
         let visible = entries.filter { entry in
-            if let app = entry.app?.app { return scope.includes(app) }
+            if let app = entry.app?.app { return scope.includes(app, at: Int(entry.atMs)) }
             guard let client = entry.changedClient ?? entry.client else { return true }
             return scope.owns(client: client) && entry.atMs >= joinedAt[client, default: .min]
         }

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 package import KeeperConfiguration
 
 /// A filter for the call log.
@@ -28,7 +29,7 @@ package struct CallFilter: Sendable {
     }
 
     func matches(_ call: CallRecord) -> Bool {
-        guard scope.includes(requestBy: call.client, for: call.app) else { return false }
+        guard scope.includes(requestBy: call.client, for: call.app, at: call.at.unixMilliseconds) else { return false }
         if let client, !client.hasSameBytes(as: call.client) { return false }
         if let app, !app.hasSameBytes(as: call.app) { return false }
         if let errcode, errcode != call.errcode { return false }

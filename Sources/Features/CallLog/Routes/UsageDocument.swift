@@ -36,7 +36,7 @@ package struct UsageDocument: Codable, Sendable {
     }
 
     init(_ whole: DayUsage, on day: BeijingDay, in scope: Scope, client: String?, appid: String?, limit: Int) {
-        let dayUsage = whole.limited(to: scope)
+        let dayUsage = whole.limited(to: scope, on: day)
         let hasHours = scope.isEverything
         self.day = day.description
 

@@ -42,4 +42,7 @@ extension BeijingDay {
         guard let midnight = Date(day: text) else { return nil }
         self.init(number: Int(midnight.timeIntervalSince1970 / 86_400))
     }
+
+    /// When the day begins, in Unix milliseconds.
+    var startMilliseconds: Int { (number * Self.hourCount - Self.utcOffsetHours) * Self.millisecondsPerHour }
 }

@@ -20,9 +20,11 @@ package struct DayUsage: Sendable {
     }
 
     /// Returns the scope's rows. A confined scope gets no `hours`, because those are not counted by app.
-    func limited(to scope: Scope) -> DayUsage {
+    func limited(to scope: Scope, on day: BeijingDay) -> DayUsage {
         guard !scope.isEverything else { return self }
-        let shown = rows.filter { key, _ in scope.includes(requestBy: key.client, for: key.isOverflow ? "" : key.app) }
+        let shown = rows.filter { key, _ in
+            scope.includes(requestBy: key.client, for: key.isOverflow ? "" : key.app, at: day.startMilliseconds)
+        }
         return DayUsage(rows: shown)
     }
 

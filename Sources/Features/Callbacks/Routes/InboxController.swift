@@ -67,7 +67,6 @@ struct InboxController: Sendable {
     /// corporation, `corpid` selects between subscribers with the same name.
     private func subscriber(namedIn request: Request, context: RouteContext) async throws(APIError) -> Subscriber.ID {
         let body = try await request.collectJSON(members: ["appid", "subscriber", "corpid"])
-        let client = try context.requireClient()
         let name = try body.require("subscriber", maxBytes: 64)
         func matches(_ id: Subscriber.ID) -> Bool {
             let isSameCorporation = body["corpid"].map { $0.hasSameBytes(as: id.corporation ?? "") } ?? true
@@ -82,7 +81,7 @@ struct InboxController: Sendable {
             matches(id) && id.app.rawValue.hasSameBytes(as: body["appid"] ?? "")
         }
         let removed = queues.max { $0.value.backlog < $1.value.backlog }?.key
-        if let removed, client.mayUse(removed.app) { return removed }
+        if let removed, try context.scope().includes(removed) { return removed }
         throw APIError(.notFound, .subscriberUnknown(of: try app.get().id))
     }
 }

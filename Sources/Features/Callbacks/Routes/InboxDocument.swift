@@ -78,13 +78,13 @@ struct InboxDocument: Encodable {
         spooled = directory.configuration.cluster == nil ? 0 : overview.unqueuedCount
         let storeError = overview.redisError ?? overview.diskError
         error = storeError.map { Message.inboxUnavailable(because: $0).sentence(in: language) }
-        recent = notes.filter { scope.includes($0.app) }.map {
+        recent = notes.filter { scope.includes($0.app, at: $0.receivedAt.unixMilliseconds) }.map {
             Event(id: $0.id, appid: $0.app, type: $0.type, receivedAt: $0.receivedAt.rfc3339())
         }
 
-        let configured = directory.subscribers.map(\.id).filter { scope.includes($0.app) }
+        let configured = directory.subscribers.map(\.id).filter(scope.includes)
         subscriberCount = configured.count
-        let withBacklog = overview.subscribersWithBacklog.filter { scope.includes($0.app) }
+        let withBacklog = overview.subscribersWithBacklog.filter(scope.includes)
         let removed = withBacklog.subtracting(configured).sorted { $0.description < $1.description }
         let queues = (configured + removed).map { (id: $0, queue: overview.queue(of: $0)) }
         let largestFirst = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxRows)

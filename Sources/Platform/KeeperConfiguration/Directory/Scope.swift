@@ -27,6 +27,21 @@ package struct Scope: Sendable {
         confinement?.apps.contains(app) ?? true
     }
 
+    /// Whether something that happened to an app at a time, in Unix milliseconds, is visible.
+    ///
+    /// The name of a WeCom app may have belonged to another corporation before.
+    package func includes(_ app: AppID, at time: Int) -> Bool {
+        guard let directory = confinement?.directory else { return true }
+        guard let removedAt = directory.removalTimes[app], time <= removedAt else { return includes(app) }
+        return includes(app) && directory.app(id: app.rawValue)?.corporation == nil
+    }
+
+    package func includes(_ subscriber: Subscriber.ID) -> Bool {
+        guard let directory = confinement?.directory else { return true }
+        return includes(subscriber.app)
+            && directory.app(id: subscriber.app.rawValue)?.corporation == subscriber.corporation
+    }
+
     /// Whether everything about this client is visible, because it has no apps but the viewer's.
     package func owns(client id: String) -> Bool {
         guard let confinement, id != confinement.viewer else { return true }
@@ -35,8 +50,8 @@ package struct Scope: Sendable {
     }
 
     /// Whether a request is visible. `app` is empty if the request was rejected before its app was known.
-    package func includes(requestBy client: String, for app: String) -> Bool {
-        isEverything || (app.isEmpty ? owns(client: client) : includes(AppID(app)))
+    package func includes(requestBy client: String, for app: String, at time: Int) -> Bool {
+        isEverything || (app.isEmpty ? owns(client: client) : includes(AppID(app), at: time))
     }
 
     /// Returns the client without its other apps, or nil if it uses none of the viewer's.

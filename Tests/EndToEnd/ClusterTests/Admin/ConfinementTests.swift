@@ -77,6 +77,43 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a team does not see the corporation that had its app's name before`() async throws {
+        try await withCluster {
+            $0.nodes = 1
+        } do: { cluster in
+            let admin = cluster.admin(0)
+            func addApp(of corporation: String) async throws {
+                let secret = Crypto.randomBytes(16).hex
+                cluster.wechat.put(SimulatedApp(id: corporation, secret: secret, corporation: corporation))
+                let json = #"{"kind":"wecom","corpid":"\#(corporation)","secret":"\#(secret)"}"#
+                try #require(try await admin.send("PUT", "/admin/apps/hr", json: json).status == 200)
+            }
+            try await addApp(of: "wwrival")
+            let rival = try await cluster.addClient("rival", "--apps", "hr", "--can", "call")
+            _ = try await admin.using(key: rival).get("/cgi-bin/user/get")
+            try await eventually(admin, shows: "rival", at: "/calls")
+            try await admin.run("app", "remove", "hr").checked()
+
+            try await addApp(of: "wwours")
+            let team = admin.using(key: try await cluster.addClient("ours", "--apps", "hr", "--can", "observe"))
+
+            for path in Self.views {
+                #expect(try await !team.get(path).text.contains("rival"), "\(path)")
+            }
+            #expect(try await team.get("/history").text.contains("wwours"))
+        }
+    }
+
+    @Test func `an empty list of apps on the command line is an error`() async throws {
+        try await withCluster {
+            $0.nodes = 1
+        } do: { cluster in
+            let command = try await cluster.admin(0).run("client", "add", "ours", "--can", "observe", "--apps", "")
+
+            #expect(command.terminationStatus != .exited(0) && command.errors.contains("all or none"))
+        }
+    }
+
     // MARK: Helpers
 
     private static let views = [
