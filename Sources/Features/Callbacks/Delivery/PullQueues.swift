@@ -45,7 +45,9 @@ package final class PullQueues: Sendable {
         defer { waitingFetchCount.subtract(1, ordering: .relaxed) }
 
         var claimed = try await claimForClient(from: subscriber.id)
-        while claimed.isEmpty, await Task.pause(for: Lane.pollPeriod), keepsWaiting() {
+        while claimed.isEmpty, keepsWaiting() {
+            // Ask again after the pause, so that no event is claimed for a client that has left.
+            guard await Task.pause(for: Lane.pollPeriod), keepsWaiting() else { break }
             guard dispatcher.hasDueEvents(for: subscriber.id, in: store.shared == nil ? .disk : .redis) else {
                 continue
             }
