@@ -82,6 +82,7 @@ package final class EventBroker: Sendable {
             store: store,
             keyring: keyring,
             sender: sender,
+            dispatcher: dispatcher,
             report: report,
             recorder: recorder,
             maxReplies: half
@@ -161,7 +162,7 @@ package final class EventBroker: Sendable {
     /// The number of delivery attempts on this node, by outcome.
     package var deliveryCounts: [String: Int] { sender.counts }
 
-    /// The latest overview, refreshed every second.
+    /// The latest overview (see `BacklogMonitor.refreshIfDue`).
     package var overview: InboxOverview { monitor.overview }
 
     /// Returns the cluster's last 100 events, newest first.
@@ -178,7 +179,8 @@ package final class EventBroker: Sendable {
 
     /// Schedules an immediate retry for a subscriber's events, both on this node's disk and in Redis.
     package func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
-        try await store.inbox.retryNow([subscriber])
+        try await store.inbox.retryNow(subscriber)
+        dispatcher.retryNow(subscriber)
         try await store.shared?.retryNow(subscriber)
     }
 
@@ -215,7 +217,7 @@ package final class EventBroker: Sendable {
 
     private func refreshBacklog() async {
         report.update { $0.keyUses = keyUses.reported }
-        await monitor.refresh()
+        await monitor.refreshIfDue()
         for use in overview.peers.flatMap(\.keyUses) {
             keyUses.merge(use)
         }
@@ -223,6 +225,6 @@ package final class EventBroker: Sendable {
 
     private func reconcile() async {
         try? await WaitingRoom(inbox: store.inbox, keyring: keyring).handOver(to: directory.value)
-        await relay.reconcile(unreadable: overview.subscribersWithUnreadableEvents(at: .now))
+        await relay.reconcile(unreadable: monitor.subscribersWithUnreadableEvents)
     }
 }

@@ -1,5 +1,6 @@
 import Basics
 import FoundationEssentials
+import GRDB
 import KeeperConfiguration
 import Storage
 import Synchronization
@@ -72,6 +73,14 @@ import Testing
         try #require(await host.updateBacklogs(records.changes))
     }
 
+    /// Adds event 1 as a row that is too old for the frequent checks.
+    private func addLongOfferedRow(to inbox: Inbox, in folder: String) async throws {
+        try await inbox.add(events: [event(1)], isOffered: true)
+        let database = try DatabaseQueue(path: folder + "/inbox.sqlite")
+        try await database.write { try $0.execute(sql: "UPDATE event SET due = 1") }
+        try database.close()
+    }
+
     @Test(arguments: ["queue:wx1/crm:ids", "sizes", "epoch"])
     func `a stopped node's events count as stranded once Redis loses them`(key: String) async throws {
         try await withSharedQueue { queue, server in
@@ -139,20 +148,62 @@ import Testing
 
     @Test func `a node checks its rows after a loss, even if another has refilled the queue`() async throws {
         try await withSharedQueue { queue, server in
-            try await withInbox { inbox, _ in
-                let monitor = makeMonitor("a", inbox, queue)
+            try await withInbox { inbox, folder in
+                let (store, relay) = makeStore(inbox, queue)
+                let monitor = BacklogMonitor(
+                    host: host,
+                    report: OwnReport(node: NodeName("a")),
+                    store: store,
+                    relay: relay
+                )
                 _ = try await reportOfTwoEvents(in: queue, isQueued: true)
+                try await addLongOfferedRow(to: inbox, in: folder)
                 await monitor.refresh()
-                try await inbox.add(events: [event(1)], isOffered: true)
-                try await inbox.apply([.markOffered(event(1).key, checkAfter: .seconds(100))])
-                await monitor.refresh()
-                #expect(try await inbox.dueChecks(limit: 9).isEmpty)
+                await relay.reconcile(unreadable: [])
 
                 try await server.run("FLUSHDB")
                 try await queue.add(events: [event(2)])
                 await monitor.refresh()
+                await relay.reconcile(unreadable: [])
 
-                #expect(try await inbox.dueChecks(limit: 9).count == 1)
+                #expect(try await queue.statuses(of: [event(1).key]) == [.queued])
+            }
+        }
+    }
+
+    @Test func `events that wait in Redis or for room in it are not written again`() async throws {
+        try await withSharedQueue(budget: 20_000) { queue, _ in
+            try await withInbox { inbox, folder in
+                let (_, relay) = makeStore(inbox, queue)
+                let log = { FileManager.default.contents(atPath: folder + "/inbox.sqlite-wal") }
+                try await inbox.add(events: (1...50).map { event($0) })
+                await relay.reconcile(unreadable: [])
+                try #require(relay.fullQueues == [crm])
+                let before = try #require(log())
+
+                for _ in 1...30 {
+                    await relay.reconcile(unreadable: [])
+                }
+
+                #expect(log() == before)
+            }
+        }
+    }
+
+    @Test func `a node with many queues visits them early if Redis has lost data`() async throws {
+        try await withSharedQueue { queue, server in
+            try await withInbox { inbox, _ in
+                let monitor = makeMonitor("a", inbox, queue)
+                try await inbox.add(
+                    events: (1...1000).map { event(1, for: Subscriber.ID(app: crm.app, name: "s\($0)")) }
+                )
+                try await addStoppedNode(to: queue, isQueued: true)
+                await monitor.refreshIfDue()
+
+                try await server.run("FLUSHDB")
+                await monitor.refreshIfDue()
+
+                #expect(host.backlogs[b]?.unqueuedEvents == 2)
             }
         }
     }
@@ -250,7 +301,7 @@ import Testing
                     try await inbox.add(events: [waiting], isOffered: isOffered)
                     if isOffered {
                         try await queue.add(events: [waiting])
-                        try await inbox.apply([.markOffered(waiting.key, checkAfter: .zero)])
+                        try await inbox.apply([.markOffered(waiting.key)])
                     }
 
                     async let first = relay.discard(bot)

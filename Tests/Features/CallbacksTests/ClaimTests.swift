@@ -12,7 +12,7 @@ import Testing
         let claim: (Claim) async throws -> [StoredEvent]
         let settle: ([Settlement]) async throws -> Void
         let retryNow: () async throws -> Void
-        let due: () async throws -> Set<Subscriber.ID>
+        let due: () async throws -> DueQueues
 
         /// Claims events and returns their numbers.
         ///
@@ -32,8 +32,8 @@ import Testing
                     add: { try await inbox.add(events: $0) },
                     claim: { try await inbox.claim($0, from: crm) },
                     settle: { try await inbox.apply($0.map(Inbox.Change.settle)) },
-                    retryNow: { try await inbox.retryNow([crm]) },
-                    due: { try await inbox.subscribersWithDueEvents() }
+                    retryNow: { try await inbox.retryNow(crm) },
+                    due: { try await inbox.dueQueues() }
                 )
                 try await body(queue)
             }
@@ -44,7 +44,7 @@ import Testing
                     claim: { try await shared.claim($0, from: crm) },
                     settle: { try await shared.settle($0) },
                     retryNow: { try await shared.retryNow(crm) },
-                    due: { try await shared.subscribersWithDueEvents() }
+                    due: { try await shared.poll().due }
                 )
                 try await body(queue)
             }
@@ -59,7 +59,7 @@ import Testing
 
             #expect(try await queue.take(2) == [3, 1])
             #expect(try await queue.take() == [2])
-            #expect(try await queue.due() == [bot])
+            #expect(try await queue.due().all == [bot])
         }
     }
 
@@ -99,6 +99,20 @@ import Testing
     }
 
     @Test(arguments: sources)
+    func `new events can be found and claimed without the retries`(source: Lane.Source) async throws {
+        try await withQueue(in: source) { queue in
+            try await queue.add([event(1), event(2)])
+            try await queue.settle([.postponed(event(1).key, by: .seconds(-1))])
+            #expect(try await queue.due().withNewEvents == [crm])
+
+            let claim = Claim(limit: 9, duration: .seconds(60)).restricted(to: .newEvents)
+            #expect(try await queue.claim(claim).numbers == [2])
+            #expect(try await queue.due().withNewEvents == [])
+            #expect(try await queue.due().all == [crm])
+        }
+    }
+
+    @Test(arguments: sources)
     func `a claim expires unless it is renewed`(source: Lane.Source) async throws {
         try await withQueue(in: source) { queue in
             try await queue.add([event(1)])
@@ -113,7 +127,7 @@ import Testing
         try await withQueue(in: source) { queue in
             try await queue.add([event(1)])
             try await queue.settle([.postponed(event(1).key, by: .seconds(100))])
-            #expect(try await queue.due() == [])
+            #expect(try await queue.due().all == [])
 
             try await queue.retryNow()
             #expect(try await queue.take() == [1])

@@ -9,7 +9,9 @@ import Testing
     @Test func `an offered row is not delivered from the disk until it is taken back`() async throws {
         try await withInbox { inbox, _ in
             try await inbox.add(events: [event(1)], isOffered: true)
-            try await eventually("the row is due for a check") { try await inbox.dueChecks(limit: 9).count == 1 }
+            try await eventually("the row is due for a check") {
+                try await inbox.offeredPositions(in: CheckSchedule.Round(maxAge: .seconds(60), subscribers: [])) == [1]
+            }
             #expect(try await inbox.claim(Claim(limit: 9), from: crm) == [])
 
             try await inbox.apply([.markNotOffered(event(1).key)])
@@ -56,7 +58,7 @@ import Testing
             try await inbox.apply([.settle(.postponed(event(1).key, by: .seconds(86_400)))])
             try await inbox.expire(at: .now)
 
-            #expect(try await inbox.subscribersWithDueEvents() == [crm])
+            #expect(try await inbox.dueQueues().all == [crm])
         }
     }
 
@@ -191,15 +193,15 @@ import Testing
             try await inbox.add(events: [event(1), event(2, for: room)])
 
             try await inbox.expire(at: .now + 3500)
-            #expect(try await inbox.queuesWithDueEvents() == [crm, room])
+            #expect(try await inbox.dueWaitingRooms() == [room])
             try await inbox.expire(at: .now + 3700)
-            #expect(try await inbox.queuesWithDueEvents() == [crm])
+            #expect(try await inbox.dueWaitingRooms() == [])
             #expect(try await inbox.summary().queues.values.map(\.lostCount) == [0])
 
             try await inbox.expire(at: .now + 14 * 86_400 - 100)
-            #expect(try await inbox.queuesWithDueEvents() == [crm])
+            #expect(try await inbox.dueQueues().all == [crm])
             try await inbox.expire(at: .now + 14 * 86_400 + 100)
-            #expect(try await inbox.queuesWithDueEvents() == [])
+            #expect(try await inbox.dueQueues().all == [])
         }
     }
 }

@@ -53,6 +53,6 @@ import Testing
 
     @Test(arguments: [(0.0, 1), (10, 5), (86_400, 25)])
     func `the backoff starts at one second and stays below thirty`(age: TimeInterval, seconds: Int) {
-        #expect(StoredEvent.backoff(receivedAt: start - age, now: start) == .seconds(seconds))
+        #expect(StoredEvent.backoff(since: start - age, now: start) == .seconds(seconds))
     }
 }

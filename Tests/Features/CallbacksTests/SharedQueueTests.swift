@@ -42,7 +42,7 @@ import Testing
             // Like a node, offer only the events that Redis reports as missing.
             let statuses = try await queue.statuses(of: events.map(\.key))
             try await queue.add(events: zip(events, statuses).filter { $1 == .missing }.map(\.0))
-            #expect(try await queue.subscribersWithDueEvents() == [crm])
+            #expect(try await queue.poll().due.all == [crm])
             #expect(try await queue.claim(Claim(limit: 9), from: crm).numbers == [1, 2])
 
             try await queue.settle(events.map { .delivered($0.key) })
@@ -58,6 +58,25 @@ import Testing
             #expect(try await queue.add(events: [event(0, size: 700)]) == [.queued])
             #expect(try await queue.snapshot().queues[crm]?.count == count)
             #expect(try await fill(queue, for: bot) > count / 3)
+        }
+    }
+
+    @Test func `a full queue has room again once an event is delivered`() async throws {
+        try await withSharedQueue(budget: 1 << 20) { queue, _ in
+            _ = try await fill(queue, for: crm)
+            #expect(try await queue.queuesWithRoom(for: [crm: 700, bot: 700], subscriberCount: 2) == [bot])
+
+            try await queue.settle([.delivered(event(1).key)])
+            #expect(try await queue.queuesWithRoom(for: [crm: 700], subscriberCount: 2) == [crm])
+        }
+    }
+
+    @Test func `a poll shows that an operator has asked for a retry`() async throws {
+        try await withSharedQueue { queue, _ in
+            let before = try await queue.poll().lastRetry
+            try await queue.retryNow(crm)
+
+            #expect(try await queue.poll().lastRetry != before)
         }
     }
 

@@ -19,7 +19,7 @@ struct DeliveryDuty {
         if leader == nil || usualNode == node { return false }
 
         let handedOver = candidates[usualNode, default: []]
-        return handedOver.filter(includes).isEmpty
+        return !handedOver.contains(where: includes)
     }
 
     func includes(_ subscriber: Subscriber.ID) -> Bool {

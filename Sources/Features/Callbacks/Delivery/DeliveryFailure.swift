@@ -35,6 +35,9 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
         }
     }
 
+    /// Whether the attempt failed before the event was sent, so that any other event would have failed too.
+    var isBeforeRequest: Bool { isConnectionFailure && self != .broken }
+
     /// Whether the event was delivered but its reply was dropped.
     package var isReplyFailure: Bool { [.unusableReply, .lateReply, .lateWithoutReply].contains(self) }
 }

@@ -12,11 +12,27 @@ import Threads
 final class Dispatcher: Sendable {
     private struct State {
         /// The subscribers with due events, as of the last poll or claim.
-        var due: [Lane.Source: Set<Subscriber.ID>] = [:]
+        var due: [Lane.Source: DueQueues] = [:]
         var runningLanes: Set<Subscriber.ID> = []
         /// Keeps each idle lane, so that it resumes with the same window size.
         var idleLanes: [Subscriber.ID: Lane] = [:]
+        var breakers: [Subscriber.ID: CircuitBreaker] = [:]
+        /// See `SharedQueue.poll`.
+        var lastRetry = 0
         var isStopping = false
+
+        func allowance(for id: Subscriber.ID) -> CircuitBreaker.Allowance {
+            breakers[id]?.allowance(at: .now) ?? .all
+        }
+
+        /// Whether a source has due events that the subscriber's breaker allows.
+        func hasWork(for id: Subscriber.ID, in source: Lane.Source) -> Bool {
+            switch allowance(for: id) {
+            case .all, .probe: due[source]?.all.contains(id) == true
+            case .newEvents: due[source]?.withNewEvents.contains(id) == true
+            case .nothing: false
+            }
+        }
     }
 
     private enum Step {
@@ -55,7 +71,7 @@ final class Dispatcher: Sendable {
 
     /// Whether the subscriber had due events at the last poll.
     func hasDueEvents(for subscriber: Subscriber.ID, in source: Lane.Source) -> Bool {
-        state.withLock { $0.due[source]?.contains(subscriber) == true }
+        state.withLock { $0.due[source]?.all.contains(subscriber) == true }
     }
 
     /// Polls one source until the task is canceled, and runs the lanes that have events to deliver.
@@ -65,11 +81,20 @@ final class Dispatcher: Sendable {
     /// - Parameter isPolling: Returns false while this node does not need to poll this source.
     func run(_ source: Lane.Source, isPolling: () -> Bool, duty: @escaping @Sendable () -> DeliveryDuty) async {
         await withDiscardingTaskGroup { group in
+            // Pull subscribers can stay due for days, so filter them out only after a change.
+            var pushed = (due: DueQueues(), directory: directory.value, ids: Set<Subscriber.ID>())
             while await Task.pause(for: Lane.pollPeriod) {
-                let due = isPolling() ? await subscribersWithDueEvents(in: source) : []
+                let due = isPolling() ? await poll(source) : DueQueues()
                 state.withLock { $0.due[source] = due }
+                let current = directory.value
+                if due != pushed.due || current !== pushed.directory {
+                    pushed.ids = due.all.filter { current.subscriber($0)?.client == nil }
+                }
+                // Keep even an equal set, because comparing a set with a copy of itself takes no time.
+                pushed.due = due
+                pushed.directory = current
 
-                for id in due where directory.value.subscriber(id)?.client == nil {
+                for id in state.withLock({ state in pushed.ids.filter { state.hasWork(for: $0, in: source) } }) {
                     guard source == .disk || duty().includes(id) else { continue }
                     guard canDeliver(to: id) else {
                         // Another node's configuration may have this subscriber, or allow its address.
@@ -81,6 +106,16 @@ final class Dispatcher: Sendable {
                 }
             }
         }
+    }
+
+    /// Tells a subscriber's breaker about a delivery that did not go through its lane.
+    func recordDelivery(to id: Subscriber.ID) {
+        record(nil, of: id)
+    }
+
+    /// Probes a subscriber immediately if it is down.
+    func retryNow(_ id: Subscriber.ID) {
+        state.withLock { $0.breakers[id]?.skipBackoff() }
     }
 
     /// Stops starting new deliveries.
@@ -97,11 +132,23 @@ final class Dispatcher: Sendable {
         return subscriber.url != nil && !subscriber.isBlocked
     }
 
-    private func subscribersWithDueEvents(in source: Lane.Source) async -> Set<Subscriber.ID> {
-        switch source {
-        case .disk: (try? await store.inbox.subscribersWithDueEvents()) ?? []
-        case .redis: (try? await store.reachableQueue?.subscribersWithDueEvents()) ?? []
+    private func poll(_ source: Lane.Source) async -> DueQueues {
+        guard source == .redis else { return (try? await store.inbox.dueQueues()) ?? DueQueues() }
+        guard let reply = try? await store.reachableQueue?.poll() else { return DueQueues() }
+
+        state.withLock { state in
+            guard reply.lastRetry != state.lastRetry else { return }
+            // Redis does not say which subscriber an operator wants retried, but the others only get an early probe.
+            state.lastRetry = reply.lastRetry
+            for id in state.breakers.keys {
+                state.breakers[id]?.skipBackoff()
+            }
         }
+        return reply.due
+    }
+
+    private func record(_ failure: DeliveryFailure?, of id: Subscriber.ID) {
+        state.withLock { $0.breakers[id, default: CircuitBreaker()].record(failure, at: .now) }
     }
 
     // MARK: One subscriber
@@ -134,6 +181,7 @@ final class Dispatcher: Sendable {
                     isTicking = false
                 case .finished(let event, let failure):
                     lane.finish(event.id, failure: failure, at: .now)
+                    record(failure, of: id)
                     slots.removeLast()
                     let isHandedOver = failure?.isConnectionFailure == true && !isOnDuty()
                     // Settle in the background, so that the next event does not wait for the store.
@@ -152,16 +200,24 @@ final class Dispatcher: Sendable {
         }
     }
 
-    /// Claims as many events as the lane and the slots allow, and returns a slot for each.
+    /// Claims as many events as the lane, the breaker and the slots allow, and returns a slot for each.
     private func fill(_ lane: inout Lane, of id: Subscriber.ID, isOnDuty: Bool) async -> [Slots.Slot] {
         guard !isStopping, canDeliver(to: id) else { return [] }
         let turn = lane.nextTurn
-        let sources = turn.sources.filter { hasDueEvents(for: id, in: $0) && ($0 == .disk || isOnDuty) }
-        guard let source = sources.first else { return [] }
+        let (allowance, sources) = state.withLock { state in
+            (state.allowance(for: id), turn.sources.filter { state.hasWork(for: id, in: $0) })
+        }
+        guard let source = sources.first(where: { $0 == .disk || isOnDuty }) else { return [] }
 
-        let slots = takeSlots(lane.availableSlots(at: .now), for: id, isHanging: lane.isHanging)
+        var claim = Claim(limit: lane.availableSlots(at: .now), first: turn.first).restricted(to: allowance)
+        let slots = takeSlots(claim.limit, for: id, isHanging: lane.isHanging)
         guard !slots.isEmpty else { return [] }
-        let events = await claim(Claim(limit: slots.count, first: turn.first), from: id, in: source)
+        claim.limit = slots.count
+
+        let events = await self.claim(claim, from: id, in: source)
+        if case .probe = allowance, !events.isEmpty {
+            state.withLock { $0.breakers[id]?.recordProbe(at: .now) }
+        }
         lane.add(events, at: .now)
         return Array(slots.prefix(events.count))
     }
@@ -184,7 +240,7 @@ final class Dispatcher: Sendable {
             }
         let events = claimed ?? []
         if events.count < claim.limit {
-            state.withLock { _ = $0.due[source]?.remove(id) }
+            state.withLock { $0.due[source]?.remove(id) }
         }
         guard source == .disk else { return store.register(events) }
         // Offer the events to Redis first. It may have room by now, or a receipt from another node.

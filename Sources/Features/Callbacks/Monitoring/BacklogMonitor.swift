@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 import FoundationEssentials
 import KeeperConfiguration
@@ -12,6 +13,11 @@ final class BacklogMonitor: Sendable {
         /// The last inbox summary that was read successfully.
         var summary = Inbox.Summary()
         var overview = InboxOverview()
+        var alarms: [Alarm] = []
+        var unreadable: Set<Subscriber.ID> = []
+        /// The subscribers that this node has told the others it cannot reach.
+        var publishedUnreachable: Set<Subscriber.ID> = []
+        var nextRefresh = ContinuousClock.now
         /// The peers' latest reports, and those of vanished peers until the roster has them.
         var lastSeen: [NodeReport] = []
         var lastRedisLoss = Date(unixMilliseconds: 0)
@@ -19,6 +25,10 @@ final class BacklogMonitor: Sendable {
         var hasPurged = false
         var expiryClock = ExpiryClock()
     }
+
+    /// A refresh visits every queue, so it runs less often the more there are.
+    private static let periodPerQueue = Duration.milliseconds(10)
+    private static let maxPeriod = Duration.seconds(30)
 
     private let host: any NodeAPI
     private let report: OwnReport
@@ -38,6 +48,39 @@ final class BacklogMonitor: Sendable {
     /// The overview as of the last `refresh`.
     var overview: InboxOverview { state.withLock { $0.overview } }
 
+    /// The overview's `eventAlarms`.
+    var alarms: [Alarm] { state.withLock { $0.alarms } }
+
+    /// The subscribers with a recent decryption failure.
+    var subscribersWithUnreadableEvents: Set<Subscriber.ID> { state.withLock { $0.unreadable } }
+
+    /// Calls `refresh` if it is time, or if something has happened that must not wait.
+    ///
+    /// Call this every second.
+    func refreshIfDue() async {
+        let last = state.withLock { $0 }
+        let hasNews = store.diskError != last.overview.diskError || last.overview.redisError != nil
+        if .now < last.nextRefresh, !hasNews, await followCluster(since: last) { return }
+        await refresh()
+    }
+
+    /// Updates only the peers' reports, which decide who delivers, and returns false if more than that is needed.
+    private func followCluster(since last: State) async -> Bool {
+        guard let shared = store.shared else { return true }
+        guard report.value.unreachable == last.publishedUnreachable, shared.budget.isSuspended == last.hasPurged,
+            (try? await shared.lastLoss()) == last.lastRedisLoss
+        else { return false }
+
+        let peers = await section.refreshPeers().values.map(\.value)
+        let areSameNodes = last.lastSeen.allSatisfy { peers.contains(where: $0.isOfSameInbox) }
+        guard areSameNodes, peers.count == last.lastSeen.count else { return false }
+        state.withLock { state in
+            state.lastSeen = peers
+            state.overview.peers = peers
+        }
+        return true
+    }
+
     /// Drops expired events, and updates the overview, this node's status and the roster.
     ///
     /// - Parameter lag: How far this node's record in the roster may be behind.
@@ -54,7 +97,13 @@ final class BacklogMonitor: Sendable {
             (overview, isSaved) = await readCluster(through: shared, lag: lag, expiringAt: time)
         }
         overview.diskError = store.diskError
+        let alarms = overview.eventAlarms(in: host.directory.value, at: .now)
+        let unreadable = overview.subscribersWithUnreadableEvents(at: .now)
+        let period = isSaved ? min(Self.periodPerQueue * overview.queues.count, Self.maxPeriod) : .zero
         state.withLock { state in
+            state.alarms = alarms
+            state.unreadable = unreadable
+            state.nextRefresh = .now + period
             overview.disk = InboxOverview.Usage(bytes: state.summary.bytes, maxBytes: store.inbox.maxBytes)
             overview.damagedAt = state.summary.damagedAt
             state.firstRefreshAt = state.firstRefreshAt ?? .now
@@ -107,7 +156,9 @@ final class BacklogMonitor: Sendable {
         }
         store.setRedisReachable(overview.redisError == nil)
         report.update { $0.canUseQueues = overview.redisError == nil }
-        section.publish(report.value.truncated)
+        let published = report.value.truncated
+        section.publish(published)
+        state.withLock { $0.publishedUnreachable = published.unreachable }
 
         let changes = records.changes
         let isSaved = changes.isEmpty ? true : await host.updateBacklogs(changes)
@@ -128,7 +179,7 @@ final class BacklogMonitor: Sendable {
         let gone = offered.filter {
             snapshot.queue(of: $0)?.count == 0 || snapshot.hasLost($0, since: own.lastRedisLoss)
         }
-        try? await store.inbox.retryNow(gone)
+        relay.checkSoon(gone)
         state.withLock { $0.lastRedisLoss = snapshot.lastLoss }
         return snapshot
     }

@@ -70,7 +70,7 @@ struct InboxHealth: Sendable {
             own.append(alarm)
         }
 
-        var shared = overview.eventAlarms(in: directory, at: .now) + keyUses.alarms(at: times)
+        var shared = monitor.alarms + keyUses.alarms(at: times)
         shared += InboxOverview.strandedEventAlarms(on: host.view.members)
         host.alarmBoard.set(own, shared: shared, from: "callbacks")
     }

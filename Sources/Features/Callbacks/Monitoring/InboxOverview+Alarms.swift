@@ -45,7 +45,7 @@ extension InboxOverview {
         for report in replaced.sorted(by: { $0.node < $1.node }) where report.unqueuedCount > 0 {
             alarms.append(.inboxReplaced(report.node, count: report.unqueuedCount))
         }
-        for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
+        for (id, queue) in queues.sortedByName {
             guard let subscriber = directory.subscriber(id) else { continue }
             alarms += Self.backlogAlarms(about: queue, of: subscriber, at: now)
         }

@@ -101,12 +101,20 @@ struct NodeReport: Codable, Equatable, Sendable {
         func rank(_ queue: QueueReport) -> (Int, Int, Date) {
             (queue.unqueuedCount + queue.lostCount, queue.heldCount, queue.lastFailureAt)
         }
+        guard queues.count > Self.maxPublishedQueues else { return self }
         // The names break ties, so that the same queues always give the same report.
-        let ranked = queues.sorted { $0.key.description < $1.key.description }.sorted { rank($0.1) > rank($1.1) }
+        let ranked = queues.sortedByName.sorted { rank($0.1) > rank($1.1) }
         var report = self
         report.queues = Dictionary(
             uniqueKeysWithValues: ranked.prefix(Self.maxPublishedQueues).map { ($0.key, $0.value) }
         )
         return report
+    }
+}
+
+extension Dictionary where Key == Subscriber.ID {
+    /// Formats each name once, rather than for every comparison.
+    var sortedByName: [Element] {
+        map { (name: $0.key.description, entry: $0) }.sorted { $0.name < $1.name }.map(\.entry)
     }
 }

@@ -24,6 +24,7 @@ final class PushAcceptor: Sendable {
     private let store: EventStore
     private let keyring: Keyring
     private let sender: PushSender
+    private let dispatcher: Dispatcher
     private let report: OwnReport
     private let recorder: RequestRecorder
     /// Background jobs that request replies and record the results.
@@ -39,6 +40,7 @@ final class PushAcceptor: Sendable {
         store: EventStore,
         keyring: Keyring,
         sender: PushSender,
+        dispatcher: Dispatcher,
         report: OwnReport,
         recorder: RequestRecorder,
         maxReplies: Int
@@ -46,6 +48,7 @@ final class PushAcceptor: Sendable {
         self.store = store
         self.keyring = keyring
         self.sender = sender
+        self.dispatcher = dispatcher
         self.report = report
         self.recorder = recorder
         jobSlots = Slots(total: maxReplies, perHolder: min(maxReplies / 2, Self.maxRepliesPerSubscriber))
@@ -143,6 +146,9 @@ final class PushAcceptor: Sendable {
             if let event = request.arrival.events.first(where: { $0.subscriber == replier.id }) {
                 // Settle in a separate job, so that we do not hold the slot and the push while waiting for storage.
                 let isDelivered = failure?.isReplyFailure ?? true
+                if isDelivered {
+                    dispatcher.recordDelivery(to: replier.id)
+                }
                 jobs.continuation.yield { await store.settle(event, isDelivered: isDelivered) }
             }
         }

@@ -208,10 +208,9 @@ final class EventStore: Sendable {
         var changes: [Inbox.Change] = []
         var rejected: [StoredEvent] = []
         for (event, status) in zip(events, statuses) {
-            let backoff = StoredEvent.backoff(receivedAt: event.receivedAt, now: .now)
             switch status {
             case .done: changes.append(.settle(.delivered(event.key)))
-            case .queued, .added: changes.append(.markOffered(event.key, checkAfter: backoff))
+            case .queued, .added: changes.append(.markOffered(event.key))
             case .missing: rejected.append(event)
             }
         }
@@ -239,7 +238,7 @@ final class EventStore: Sendable {
     ///
     /// - Parameter backsOff: Pass false if another node will make the next attempt.
     func settle(_ event: StoredEvent, isDelivered: Bool, backsOff: Bool = true) async {
-        let delay = backsOff ? StoredEvent.backoff(receivedAt: event.receivedAt, now: .now) : StoredEvent.minBackoff
+        let delay = backsOff ? StoredEvent.backoff(since: event.receivedAt, now: .now) : StoredEvent.minBackoff
         await record([isDelivered ? .delivered(event.key) : .postponed(event.key, by: delay)])
         state.withLock { _ = $0.claims.remove(event.key) }
     }
@@ -258,7 +257,8 @@ final class EventStore: Sendable {
         await diskChanges.submit(changes)
     }
 
-    private var subscriberCount: Int { directory.value.subscribers.count }
+    /// How many subscribers share the budget in Redis.
+    var subscriberCount: Int { directory.value.subscribers.count }
 
     // MARK: Pull subscribers
 

@@ -4,20 +4,23 @@ import GRDB
 import KeeperConfiguration
 import KeeperCore
 import Storage
+import Synchronization
 
 /// The events that this node has acknowledged to WeChat, in `inbox.sqlite`, with one row for each subscriber.
 ///
 /// A row stays until its delivery is confirmed, or until it is discarded or dropped at this node's limits. An *offered*
-/// row is assumed to be in Redis, and becomes due when it is time to verify that. Any other row is due when it should
-/// be delivered or offered.
+/// row is assumed to be in Redis, and is checked from its due time on (see `CheckSchedule`). Any other row is due when
+/// it should be delivered or offered.
 ///
 /// Every method times out after three seconds. An operation that timed out may still take effect.
-struct Inbox: Sendable {
+final class Inbox: Sendable {
     enum Change: Sendable {
         /// `delivered` replaces the row with a receipt. `postponed` does not affect an offered row.
         case settle(Settlement)
-        /// Redis has the event. Check again after the delay.
-        case markOffered(StoredEvent.Key, checkAfter: Duration)
+        /// Ends a claim under which no delivery was attempted. The row counts as new.
+        case release(StoredEvent.Key)
+        /// Redis has the event.
+        case markOffered(StoredEvent.Key)
         /// Redis does not have the event. If the row was marked as offered, it becomes due immediately.
         case markNotOffered(StoredEvent.Key)
     }
@@ -87,6 +90,7 @@ struct Inbox: Sendable {
     /// When it is exceeded, the oldest events in the largest queue are dropped.
     let maxBytes: Int
     private let database: NodeDatabase
+    private let lastTimetable = Mutex<Timetable?>(nil)
 
     /// The file is opened or created by the first command.
     init(folder: String, maxBytes: Int) {
@@ -118,8 +122,8 @@ struct Inbox: Sendable {
             try Self.checkCounts(in: db)
             let additions = try arrivals.map { try Self.add($0.arrival, isOffered: $0.isOffered, to: db) }
             try db.run("DELETE FROM note WHERE position <= (SELECT max(position) FROM note) - ?", Self.maxNotes)
-            try dropOldReceipts(in: db)
-            try shrink(db)
+            try self.dropOldReceipts(in: db)
+            try self.shrink(db)
             return additions
         }
     }
@@ -249,18 +253,22 @@ struct Inbox: Sendable {
     // MARK: Delivering
 
     /// Returns the subscribers that have due rows, ignoring offered rows.
-    func subscribersWithDueEvents() async throws(StoreError) -> Set<Subscriber.ID> {
-        try await queuesWithDueEvents().filter { !$0.isWaitingRoom }
+    func dueQueues() async throws(StoreError) -> DueQueues {
+        try await timetable().due
     }
 
-    /// Like `subscribersWithDueEvents`, but includes the waiting rooms.
-    func queuesWithDueEvents() async throws(StoreError) -> Set<Subscriber.ID> {
-        let sql = """
-            SELECT name FROM queue
-            WHERE EXISTS (SELECT 1 FROM event WHERE isOffered = 0 AND queue = name AND due <= ?)
-            """
-        let names = try await database.read { try String.fetchAll($0.cachedStatement(sql: sql), arguments: [Self.now]) }
-        return Set(names.compactMap(Subscriber.ID.init(queueName:)))
+    func dueWaitingRooms() async throws(StoreError) -> Set<Subscriber.ID> {
+        try await timetable().dueWaitingRooms
+    }
+
+    private func timetable() async throws(StoreError) -> Timetable {
+        if let last = lastTimetable.withLock({ $0 }), try await database.read({ last.isCurrent(in: $0, at: Self.now) })
+        {
+            return last
+        }
+        let timetable = Timetable(try await database.read { try Timetable.Reading(from: $0, at: Self.now) })
+        lastTimetable.withLock { $0 = timetable }
+        return timetable
     }
 
     /// Claims due rows that are not offered.
@@ -276,7 +284,8 @@ struct Inbox: Sendable {
             let retries = (from: 1, to: Self.now)
             var events: [StoredEvent] = []
             var byteCount = 0
-            for due in claim.first == .new ? [new, retries] : [retries, new] {
+            let kinds = claim.first == .new ? [new, retries] : [retries, new]
+            for due in kinds.prefix(claim.isExclusive ? 1 : 2) {
                 let rows = try Row.fetchCursor(
                     select,
                     arguments: [subscriber.queueName, due.from, due.to]
@@ -294,17 +303,36 @@ struct Inbox: Sendable {
         }
     }
 
-    /// The offered rows that are due for a check, without their messages.
-    func dueChecks(limit: Int) async throws(StoreError) -> [(key: StoredEvent.Key, receivedAt: Date)] {
+    /// Returns the positions of the offered rows to check in a round, for `offeredKeys`.
+    func offeredPositions(in round: CheckSchedule.Round) async throws(StoreError) -> [Int] {
+        guard let lastOffer = try await timetable().lastOffer else { return [] }
+        return try await database.read { db in
+            let offered = "SELECT position FROM event WHERE isOffered = 1 AND due BETWEEN ? AND ?"
+            let now = Self.now
+            let since = round.maxAge.map { now - Int($0.milliseconds) } ?? Int.min
+
+            var positions: [Int] = []
+            if lastOffer >= since {
+                let recent = try db.cachedStatement(sql: "\(offered) AND queue IN (SELECT name FROM queue)")
+                positions = try Int.fetchAll(recent, arguments: [since, now])
+            }
+            let ofQueue = try db.cachedStatement(sql: "\(offered) AND queue = ?")
+            for subscriber in round.subscribers where round.maxAge != nil {
+                positions += try Int.fetchAll(ofQueue, arguments: [Int.min, since - 1, subscriber.queueName])
+            }
+            return positions
+        }
+    }
+
+    /// Returns the keys of the rows at these positions that are still offered.
+    func offeredKeys(at positions: [Int]) async throws(StoreError) -> [StoredEvent.Key] {
         try await database.read { db in
-            let sql = """
-                SELECT queue, id, receivedAt FROM event
-                WHERE isOffered = 1 AND queue IN (SELECT name FROM queue) AND due <= ? LIMIT ?
-                """
-            return try Row.fetchAll(db, sql: sql, arguments: [Self.now, limit]).compactMap { row in
-                guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { return nil }
-                let key = StoredEvent.Key(subscriber: subscriber, id: try row.decode(forColumn: "id"))
-                return (key, Date(unixMilliseconds: try row.decode(forColumn: "receivedAt")))
+            // A push that has not reached Redis yet may have reused a position, but its row is not due.
+            let list = positions.map(String.init).joined(separator: ", ")
+            let sql = "SELECT queue, id FROM event NOT INDEXED WHERE position IN (\(list)) AND isOffered AND due <= ?"
+            return try Row.fetchAll(db, sql: sql, arguments: [Self.now]).compactMap { row in
+                guard let subscriber = Subscriber.ID(queueName: try row.decode(atIndex: 0)) else { return nil }
+                return StoredEvent.Key(subscriber: subscriber, id: try row.decode(atIndex: 1))
             }
         }
     }
@@ -330,9 +358,10 @@ struct Inbox: Sendable {
         case .settle(.postponed(let key, let delay)):
             let sql = "UPDATE event SET due = ? \(row) AND NOT isOffered"
             try db.run(sql, time(in: delay), key.subscriber.queueName, key.id)
-        case .markOffered(let key, let delay):
-            let sql = "UPDATE event SET isOffered = 1, due = ? \(row)"
-            try db.run(sql, time(in: delay), key.subscriber.queueName, key.id)
+        case .release(let key):
+            try db.run("UPDATE event SET due = 0 \(row) AND NOT isOffered", key.subscriber.queueName, key.id)
+        case .markOffered(let key):
+            try db.run("UPDATE event SET isOffered = 1, due = ? \(row)", now, key.subscriber.queueName, key.id)
         case .markNotOffered(let key):
             try db.run("UPDATE event SET isOffered = 0, due = 0 \(row) AND isOffered", key.subscriber.queueName, key.id)
         }
@@ -340,15 +369,12 @@ struct Inbox: Sendable {
 
     // MARK: Maintenance
 
-    /// Makes the subscribers' rows due immediately.
+    /// Makes a subscriber's rows due immediately.
     ///
     /// Rows that are due within `Claim.nodeDuration` are skipped, because they may be in flight.
-    func retryNow(_ subscribers: [Subscriber.ID]) async throws(StoreError) {
-        guard !subscribers.isEmpty else { return }
-        try await database.write(.removal) { db in
-            for subscriber in subscribers {
-                try Self.makeDue(subscriber.queueName, ifDueAfter: Claim.nodeDuration, in: db)
-            }
+    func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
+        try await database.write(.removal) {
+            try Self.makeDue(subscriber.queueName, ifDueAfter: Claim.nodeDuration, in: $0)
         }
     }
 
@@ -412,10 +438,20 @@ struct Inbox: Sendable {
         try await database.write(.removal) { db in
             try Self.checkCounts(in: db)
             let cutoff = (now - StoredEvent.maxAge.inSeconds).unixMilliseconds
+            let roomCutoff = (now - WaitingRoom.maxAge.inSeconds).unixMilliseconds
+            let affectedQueues = """
+                SELECT name FROM queue WHERE
+                    EXISTS (SELECT 1 FROM event WHERE queue = name AND receivedAt < ?)
+                    OR EXISTS (SELECT 1 FROM event WHERE isOffered IN (0, 1) AND queue = name AND due > ?)
+                    OR instr(name, ?)
+                """
+            let arguments: StatementArguments = [
+                cutoff, Self.time(in: Settlement.maxDelay), Subscriber.ID.waitingRoomName,
+            ]
+
             var removalsLeft = Self.maxRemovals
-            for queue in try String.fetchAll(db, sql: "SELECT name FROM queue WHERE held > 0") {
-                let isWaitingRoom = Subscriber.ID(queueName: queue)?.isWaitingRoom == true
-                let limit = isWaitingRoom ? (now - WaitingRoom.maxAge.inSeconds).unixMilliseconds : cutoff
+            for queue in try String.fetchAll(db.cachedStatement(sql: affectedQueues), arguments: arguments) {
+                let limit = Subscriber.ID(queueName: queue)?.isWaitingRoom == true ? roomCutoff : cutoff
                 removalsLeft -= try Self.lose(upTo: removalsLeft, from: queue, receivedBefore: limit, in: db)
                 try Self.makeDue(queue, ifDueAfter: Settlement.maxDelay, in: db)
             }
@@ -433,7 +469,7 @@ struct Inbox: Sendable {
             try Self.checkCounts(in: db)
             var summary = Summary(id: try String.fetchOne(db, sql: "SELECT id FROM identity"))
             summary.bytes = try Self.byteCount(of: db)
-            summary.damagedAt = database.damagedAt
+            summary.damagedAt = self.database.damagedAt
 
             let sql = "SELECT *, (SELECT min(receivedAt) FROM event WHERE queue = name) AS oldest FROM queue"
             for row in try Row.fetchAll(db, sql: sql) {

@@ -71,6 +71,8 @@ package final class SharedQueue: Sendable {
     private let lastRejection = Mutex<(error: StoreError, at: ContinuousClock.Instant)?>(nil)
     /// How many snapshots Redis had counted at our last one.
     private let snapshotCount = Atomic(0)
+    /// The last list of due queues, which Redis sends again only if its digest has changed.
+    private let lastDue = Mutex((digest: "", queues: DueQueues()))
 
     /// Creates a queue that is usable until `session` closes.
     package convenience init(in session: RedisSession) {
@@ -154,6 +156,15 @@ package final class SharedQueue: Sendable {
         return try Self.statuses(in: reply, count: keys.count)
     }
 
+    /// Returns the queues that would accept a message of the given length.
+    func queuesWithRoom(
+        for lengths: [Subscriber.ID: Int],
+        subscriberCount: Int
+    ) async throws(StoreError) -> Set<Subscriber.ID> {
+        let arguments = ["\(max(subscriberCount, 1))"] + lengths.flatMap { [$0.key.queueName, "\($0.value)"] }
+        return Set(try await run("withRoom", arguments).subscribers)
+    }
+
     /// Removes events from their queues without leaving receipts.
     func withdraw(_ keys: [StoredEvent.Key]) async throws(StoreError) {
         guard !keys.isEmpty else { return }
@@ -168,8 +179,22 @@ package final class SharedQueue: Sendable {
 
     // MARK: Delivering
 
-    func subscribersWithDueEvents() async throws(StoreError) -> Set<Subscriber.ID> {
-        Set(try await run("due").elements.compactMap { Subscriber.ID(queueName: $0.text) })
+    /// Returns the queues with due events, and a number that changes whenever any node calls `retryNow`.
+    func poll() async throws(StoreError) -> (due: DueQueues, lastRetry: Int) {
+        let last = lastDue.withLock { $0 }
+        let reply = try await run("due", [last.digest])
+        let digest = reply[1].text
+        if digest.hasSameBytes(as: last.digest) { return (last.queues, reply[0].number) }
+
+        var due = DueQueues()
+        for subscriber in reply[2].subscribers {
+            due.insert(subscriber, hasNewEvents: true)
+        }
+        for subscriber in reply[3].subscribers {
+            due.insert(subscriber, hasNewEvents: false)
+        }
+        lastDue.withLock { $0 = (digest, due) }
+        return (due, reply[0].number)
     }
 
     /// Claims at most `claim.limit` due events.
@@ -178,6 +203,7 @@ package final class SharedQueue: Sendable {
     func claim(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
         let arguments = [
             subscriber.queueName, "\(claim.duration.milliseconds)", "\(claim.limit)", claim.first.rawValue,
+            claim.isExclusive ? "1" : "2",
         ]
         return try await run("claim", arguments).elements.prefix(claim.limit).map { row in
             let receivedAt = Date(unixMilliseconds: row[1].number)
@@ -231,10 +257,16 @@ package final class SharedQueue: Sendable {
     ///
     /// An event must have expired both at `time` and by Redis's clock, because either may be wrong.
     func snapshot(at time: Date) async throws(StoreError) -> Snapshot {
-        let reply = try await run(
-            "snapshot",
-            ["\(snapshotCount.load(ordering: .relaxed))", "\(time.unixMilliseconds)"]
-        )
+        try await snapshot(expiringAt: "\(time.unixMilliseconds)")
+    }
+
+    /// Returns `Snapshot.lastLoss`, without visiting the queues.
+    func lastLoss() async throws(StoreError) -> Date {
+        try await snapshot(expiringAt: "").lastLoss
+    }
+
+    private func snapshot(expiringAt time: String) async throws(StoreError) -> Snapshot {
+        let reply = try await run("snapshot", ["\(snapshotCount.load(ordering: .relaxed))", time])
         snapshotCount.store(reply[4].number, ordering: .relaxed)
 
         var snapshot = Snapshot(bytes: reply[0].number, epochStart: Date(unixMilliseconds: reply[3].number))
@@ -259,8 +291,7 @@ package final class SharedQueue: Sendable {
 
     /// Re-encrypts the events and notes, including those that a lost node has left behind.
     func reencrypt(with keyring: Keyring, in sweep: RedisSweep) async throws(StoreError) {
-        let subscribers = try await run("names").elements.compactMap { Subscriber.ID(queueName: $0.text) }
-        for subscriber in subscribers {
+        for subscriber in try await run("names").subscribers {
             try await sweep.reencrypt("\(prefix)queue:\(subscriber.queueName)", with: keyring) { id in
                 Keyring.context(of: id, app: subscriber.app, corporation: subscriber.corporation)
             }
@@ -302,6 +333,9 @@ package final class SharedQueue: Sendable {
 extension RedisReply {
     /// Larger than any real count or Unix time in milliseconds, and small enough that sums cannot overflow.
     private static let maxNumber: Int64 = 1 << 42
+
+    /// The valid queue names in an array.
+    fileprivate var subscribers: [Subscriber.ID] { elements.compactMap { Subscriber.ID(queueName: $0.text) } }
 
     /// The integer value clamped to `0...maxNumber`, or zero if the reply is not an integer.
     fileprivate var number: Int {

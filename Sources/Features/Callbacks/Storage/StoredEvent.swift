@@ -24,12 +24,12 @@ struct StoredEvent: Equatable, Identifiable, Sendable {
 
     var key: Key { Key(subscriber: subscriber, id: id) }
 
-    /// Returns the delay before an event's next attempt or check.
+    /// Returns the delay before the next attempt for an event that arrived, or a subscriber that went down, at `start`.
     ///
-    /// The delay is half the event's age, and at least one second. It is capped safely below the documented maximum of
-    /// 30 seconds.
-    static func backoff(receivedAt: Date, now: Date) -> Duration {
-        let age = Duration.seconds(now.timeIntervalSince(receivedAt))
+    /// The delay is half the time since then, and at least one second. It is capped safely below the documented maximum
+    /// of 30 seconds.
+    static func backoff(since start: Date, now: Date) -> Duration {
+        let age = Duration.seconds(now.timeIntervalSince(start))
         return min(max(age / 2, minBackoff), .seconds(25))
     }
 }
@@ -83,6 +83,26 @@ struct Claim {
     ///
     /// Any remaining capacity goes to the other kind.
     var first = Kind.new
+    /// Whether to take only the `first` kind.
+    var isExclusive = false
+}
+
+/// The subscribers that have events to claim.
+struct DueQueues: Equatable {
+    private(set) var all: Set<Subscriber.ID> = []
+    private(set) var withNewEvents: Set<Subscriber.ID> = []
+
+    mutating func insert(_ subscriber: Subscriber.ID, hasNewEvents: Bool) {
+        all.insert(subscriber)
+        if hasNewEvents {
+            withNewEvents.insert(subscriber)
+        }
+    }
+
+    mutating func remove(_ subscriber: Subscriber.ID) {
+        all.remove(subscriber)
+        withNewEvents.remove(subscriber)
+    }
 }
 
 /// The result of a delivery attempt, or a claim renewal.

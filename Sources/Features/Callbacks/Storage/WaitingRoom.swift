@@ -17,7 +17,7 @@ struct WaitingRoom {
     ///
     /// After an error or a crash, the events stay where they are until their claim has expired.
     func handOver(to directory: Directory) async throws(StoreError) {
-        for room in try await inbox.queuesWithDueEvents() where room.isWaitingRoom {
+        for room in try await inbox.dueWaitingRooms() {
             guard let app = directory.app(id: room.app.rawValue), room == .waitingRoom(of: app) else { continue }
             while !app.subscribers.isEmpty, !Task.isCancelled {
                 let events = try await inbox.claim(Claim(limit: Self.batchSize, first: .retries), from: room)

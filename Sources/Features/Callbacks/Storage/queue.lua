@@ -166,9 +166,8 @@ local function makeRoom(bytes)
 end
 
 -- Half of the budget goes to whichever queues need it first. The other half is reserved in equal shares.
-local function isWithinShare(queue, bytes, share)
-  local isEmpty = size(queue.name) == 0
-  return isEmpty or size(TOTAL) + bytes <= budget / 2 or size(queue.name) + bytes <= share
+local function isWithinShare(queueBytes, bytes, share)
+  return queueBytes == 0 or queueBytes + bytes <= share or size(TOTAL) + bytes <= budget / 2
 end
 
 -- The part of the backlogs that was queued under a larger budget. We can tell if the total exceeds the budget, or one
@@ -180,6 +179,16 @@ local function inheritedBytes()
     if name ~= TOTAL then excess = excess + size(name) - maxQueueBytes end
   end
   return excess
+end
+
+-- Returns the space that a message would take in a queue, or nil if it does not fit.
+local function spaceFor(name, textLength, share, inherited)
+  local queueBytes = size(name)
+  local bytes = eventBytes(textLength) + (queueBytes == 0 and QUEUE_OVERHEAD or 0)
+  if not isWithinShare(queueBytes, bytes, share) then return nil end
+  -- Another subscriber's old backlog must not take away this one's reserved share.
+  local uncounted = queueBytes + bytes <= share and inherited or 0
+  return makeRoom(bytes - uncounted) and bytes or nil
 end
 
 local function status(queue, id)
@@ -198,11 +207,8 @@ local function offer(share, inherited, name, id, receivedAt, claimDuration, text
   end
   if found ~= 'missing' then return found end
 
-  local bytes = eventBytes(#text) + (size(name) == 0 and QUEUE_OVERHEAD or 0)
-  if not isWithinShare(queue, bytes, share) then return 'missing' end
-  -- Another subscriber's old backlog must not take away this one's reserved share.
-  local uncounted = size(name) + bytes <= share and inherited or 0
-  if not makeRoom(bytes - uncounted) then return 'missing' end
+  local bytes = spaceFor(name, #text, share, inherited)
+  if not bytes then return 'missing' end
 
   local due = claimDuration == '' and nextPosition(queue) or now + tonumber(claimDuration)
   resize(queue, bytes)
@@ -244,16 +250,24 @@ function scripts.offer(subscriberCount, note)
   return statuses
 end
 
+function scripts.withRoom(subscriberCount)
+  local share = budget / 2 / tonumber(subscriberCount)
+  local inherited = inheritedBytes()
+  local names = {}
+  for name, textLength in groups(1, 2) do
+    if spaceFor(name, tonumber(textLength), share, inherited) then table.insert(names, name) end
+  end
+  return names
+end
+
 function scripts.check()
   local statuses = {}
   for name, id in groups(0, 2) do
     local queue = openQueue(name)
-    local found = status(queue, id)
+    local due = score(queue.due, id)
     -- Redis's clock may have jumped backwards, for example after a failover.
-    if found == 'queued' and score(queue.due, id) > now + MAX_DELAY then
-      redis.call('ZADD', queue.due, digits(now), id)
-    end
-    table.insert(statuses, found)
+    if due and due > now + MAX_DELAY then redis.call('ZADD', queue.due, digits(now), id) end
+    table.insert(statuses, due and 'queued' or status(queue, id))
   end
   return statuses
 end
@@ -267,15 +281,22 @@ function scripts.useSignature(signature, signatureWithBody)
   return 1
 end
 
-function scripts.due()
-  return redis.call('ZRANGEBYSCORE', dueKey, '-inf', digits(now))
+-- The lists are left out if the caller has them already. Pull subscribers' queues can stay due for days.
+function scripts.due(knownDigest)
+  local new = redis.call('ZRANGEBYSCORE', dueKey, '-inf', digits(MAX_POSITION))
+  local retries = redis.call('ZRANGEBYSCORE', dueKey, digits(MAX_POSITION + 1), digits(now))
+  local digest = redis.sha1hex(table.concat(new, ' ') .. '|' .. table.concat(retries, ' '))
+  local lastRetry = score(epochKey, 'retry') or 0
+  if digest == knownDigest then return { lastRetry, digest } end
+  return { lastRetry, digest, new, retries }
 end
 
-function scripts.claim(name, duration, limit, first)
+function scripts.claim(name, duration, limit, first, kindCount)
   local queue = openQueue(name)
   local new, retries = { '-inf', digits(MAX_POSITION) }, { digits(MAX_POSITION + 1), digits(now) }
+  local ranges = first == 'retries' and { retries, new } or { new, retries }
   local events, bytes = {}, 0
-  for _, range in ipairs(first == 'retries' and { retries, new } or { new, retries }) do
+  for _, range in ipairs({ unpack(ranges, 1, tonumber(kindCount)) }) do
     for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue.due, range[1], range[2], 'LIMIT', 0, limit - #events)) do
       if bytes >= MAX_CLAIM_BYTES then return events end
       local length = redis.call('HSTRLEN', queue.texts, id)
@@ -333,6 +354,7 @@ function scripts.retryNow(name, claimDuration)
   for _, id in ipairs(later) do
     redis.call('ZADD', queue.due, digits(now), id)
   end
+  redis.call('ZADD', epochKey, digits(now), 'retry')
   return {}
 end
 
@@ -385,14 +407,14 @@ local function recentLosses()
 end
 
 -- `epochKey` counts the snapshots. If Redis has counted fewer than the caller has seen, it has lost data, and a new
--- epoch begins.
+-- epoch begins. A `nodeTime` of '' leaves out the queues.
 function scripts.snapshot(seenCount, nodeTime)
   local count = score(epochKey, 'count') or 0
   local hasLostData = count < tonumber(seenCount) or not score(epochKey, 'start')
   if hasLostData then redis.call('ZADD', epochKey, digits(now), 'start') end
   redis.call('ZADD', epochKey, digits(count + 1), 'count')
 
-  local queues = largestQueues(tonumber(nodeTime))
+  local queues = nodeTime == '' and {} or largestQueues(tonumber(nodeTime))
   local losses = recentLosses()
   for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, MAX_AGE / 1000) end
   return { usedBytes(), queues, losses, score(epochKey, 'start'), count + 1 }
@@ -414,6 +436,6 @@ deleteUnlessType(notesKey, 'list')
 if ARGV[1] == 'offer' or ARGV[1] == 'useSignature' then redis.call('ZINCRBY', sizesKey, 0, TOTAL) end
 redis.call('ZREMRANGEBYSCORE', receiptsKey, '-inf', digits(now - RECEIPT_LIFE))
 
-local result = scripts[ARGV[1]](unpack(ARGV, FIRST_ARGUMENT, FIRST_ARGUMENT + 3))
+local result = scripts[ARGV[1]](unpack(ARGV, FIRST_ARGUMENT, FIRST_ARGUMENT + 4))
 indexOpenQueues()
 return result

@@ -322,7 +322,7 @@ extension CallbackFixture {
         try await waitUntilProgramHasNoBacklog()
     }
 
-    fileprivate func expectPushDelivery(_ messages: Set<String>) async throws {
+    func expectPushDelivery(_ messages: Set<String>) async throws {
         program.setBehavior { _ in .success }
         var missingCount = 0
         try await eventually("the program has every event: \(missingCount) are missing", every: .milliseconds(200)) {

@@ -264,6 +264,25 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
+    @Test(arguments: [false, true])
+    func `a subscriber that is down gets probes, and its backlog when it returns`(isSingleNode: Bool) async throws {
+        let attempts = Atomic(0)
+        let isDown: SimulatedSubscriber.Behavior = { _ in
+            attempts.add(1, ordering: .relaxed)
+            return .status(502)
+        }
+        try await CallbackFixture.with(behavior: isDown, plan: { $0.isSingleNode = isSingleNode }) { fixture in
+            let start = ContinuousClock.now
+            let messages = try await fixture.pushMany(40)
+            try await eventually("there have been some retries") { attempts.load(ordering: .relaxed) >= 50 }
+
+            // Probes are driven by timers, so a slow machine only makes this bound looser.
+            let retryCount = attempts.load(ordering: .relaxed) - messages.count
+            #expect(Double(retryCount) <= 2 * (.now - start).inSeconds)
+            try await fixture.expectPushDelivery(messages)
+        }
+    }
+
     @Test func `a removed subscriber's backlog is listed and can be discarded`() async throws {
         try await CallbackFixture.with { fixture in
             let node = fixture.cluster.nodes[0]

@@ -1,0 +1,83 @@
+import Basics
+import FoundationEssentials
+
+/// Holds back the events of a subscriber that is down, and probes it now and then.
+///
+/// It does no I/O and never reads the clock.
+///
+/// A subscriber is down if its last attempt failed, and none has succeeded for a while. If we could not connect, the
+/// event cannot be the cause, so all events wait. Any other failure may be about that one event. Then only the retries
+/// wait, and each new event still gets its first attempt.
+struct CircuitBreaker {
+    /// The events that may be attempted.
+    enum Allowance: Equatable {
+        case all
+        /// This many events, retries first. Call `recordProbe` if there were any.
+        case probe(count: Int)
+        case newEvents
+        case nothing
+    }
+
+    private struct Outage {
+        let start: Date
+        let isUnreachable: Bool
+        var lastProbe: Date
+    }
+
+    /// How long a success keeps the breaker closed.
+    ///
+    /// This exceeds the longest backoff, so that every waiting event comes due, even behind many rejected ones.
+    private static let gracePeriod = Duration.seconds(30)
+
+    private var lastSuccess = Date.distantPast
+    private var outage: Outage?
+
+    func allowance(at now: Date) -> Allowance {
+        guard let outage, Self.hasPassed(Self.gracePeriod, since: lastSuccess, at: now) else { return .all }
+
+        let backoff = StoredEvent.backoff(since: outage.start, now: outage.lastProbe)
+        if Self.hasPassed(backoff, since: outage.lastProbe, at: now) {
+            // Probe with two events if the first might be one that the subscriber always rejects.
+            return .probe(count: outage.isUnreachable ? 1 : 2)
+        }
+        return outage.isUnreachable ? .nothing : .newEvents
+    }
+
+    mutating func recordProbe(at now: Date) {
+        outage?.lastProbe = now
+    }
+
+    /// Records the result of an attempt, where nil means that the event was delivered.
+    mutating func record(_ failure: DeliveryFailure?, at now: Date) {
+        guard let failure else {
+            lastSuccess = now
+            outage = nil
+            return
+        }
+        // A subscriber that has started to accept connections deserves a fresh backoff.
+        if outage?.isUnreachable != failure.isBeforeRequest {
+            outage = Outage(start: now, isUnreachable: failure.isBeforeRequest, lastProbe: now)
+        }
+    }
+
+    /// Allows the next probe immediately.
+    mutating func skipBackoff() {
+        outage?.lastProbe = .distantPast
+    }
+
+    /// Also true if the clock was set back, which must not prolong a wait.
+    private static func hasPassed(_ duration: Duration, since time: Date, at now: Date) -> Bool {
+        now < time - 1 || now >= time + duration.inSeconds
+    }
+}
+
+extension Claim {
+    func restricted(to allowance: CircuitBreaker.Allowance) -> Claim {
+        switch allowance {
+        case .all: self
+        case .probe(let count): Claim(limit: min(limit, count), duration: duration, first: .retries)
+        case .newEvents: Claim(limit: limit, duration: duration, first: .new, isExclusive: true)
+        case .nothing: Claim(limit: 0)
+        }
+    }
+}
