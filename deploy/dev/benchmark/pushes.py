@@ -45,22 +45,27 @@ def measure(programs, seconds):
 def start_node(sandbox, program):
     """Texts go to a subscriber that replies at once, and images to a pull subscriber that never polls."""
     bot = sandbox.start_nginx(f"return 200 '{make_reply()}';")
-    callback = {
-        "token": {"value": TOKEN},
-        "aes-key": {"value": base64.b64encode(KEY).decode().rstrip("=")},
-        "subscribers": [
-            {"id": "bot", "url": bot.url, "replies": True, "types": ["text"]},
-            {"id": "absent", "client": "reader", "types": ["image"]},
-        ],
-    }
+    subscribers = [
+        {"id": "bot", "url": bot.url, "replies": True, "types": ["text"]},
+        {"id": "absent", "client": "reader", "types": ["image"]},
+    ]
+    callback = make_callback(subscribers)
     return sandbox.start_node(program, sandbox.start_wechat(), [make_app(callback=callback)], sandbox.start_redis())
 
 
-def make_pushes(count, kind):
+def make_callback(subscribers):
+    return {
+        "token": {"value": TOKEN},
+        "aes-key": {"value": base64.b64encode(KEY).decode().rstrip("=")},
+        "subscribers": subscribers,
+    }
+
+
+def make_pushes(count, kind, appid=APPID):
     pushes = []
     for _ in range(count):
-        text, timestamp, signature = encrypt(make_message(kind))
-        target = f"/callback/{APPID}?timestamp={timestamp}&nonce={NONCE}&msg_signature={signature}"
+        text, timestamp, signature = encrypt(make_message(kind), appid)
+        target = f"/callback/{appid}?timestamp={timestamp}&nonce={NONCE}&msg_signature={signature}"
         body = f"<xml><Encrypt><![CDATA[{text}]]></Encrypt></xml>"
         pushes.append(f"POST {target} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n{body}")
     return pushes
@@ -85,9 +90,9 @@ def make_message(kind):
     ).encode()
 
 
-def encrypt(message):
+def encrypt(message, appid=APPID):
     """Returns the ciphertext, a timestamp and their signature, as in WeChat's safe mode."""
-    plain = os.urandom(16) + len(message).to_bytes(4, "big") + message + APPID.encode()
+    plain = os.urandom(16) + len(message).to_bytes(4, "big") + message + appid.encode()
     padding = 32 - len(plain) % 32
     encryptor = Cipher(algorithms.AES(KEY), modes.CBC(KEY[:16])).encryptor()
     text = base64.b64encode(encryptor.update(plain + bytes([padding]) * padding)).decode()

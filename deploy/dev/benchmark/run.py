@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Measures wxkeeper's CPU, instructions, latency, takeovers, pushes and memory, and prints a report.
+"""Measures wxkeeper's CPU, instructions, latency, takeovers, pushes, backlogs and memory, and prints a report.
 
 It exits with 1 on a wrong response. See docs/internals/performance.md.
 """
@@ -20,12 +20,13 @@ import pushes
 import report
 import speed
 import takeovers
+import waiting
 from servers import Failure
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 PAGE = REPOSITORY / "docs/internals/performance.md"
 OUTPUT = REPOSITORY / ".build/benchmark"
-PARTS = ["cpu", "instructions", "latency", "takeovers", "pushes", "memory"]
+PARTS = ["cpu", "instructions", "latency", "takeovers", "pushes", "waiting", "memory"]
 
 
 def main():
@@ -106,6 +107,8 @@ def measure(part, programs, options):
             return takeovers.measure(programs, options.lab)
         case "pushes":
             return pushes.measure(programs, options.seconds)
+        case "waiting":
+            return waiting.measure(programs)
         case "memory":
             return memory.measure(programs)
 
