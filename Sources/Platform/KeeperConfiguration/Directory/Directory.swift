@@ -1,6 +1,6 @@
 package import Basics
 import FoundationEssentials
-import KeeperCore
+package import KeeperCore
 
 /// An immutable index of the clients and apps in one configuration.
 ///
