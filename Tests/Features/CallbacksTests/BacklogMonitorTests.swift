@@ -198,7 +198,10 @@ import Testing
                     events: (1...1000).map { event(1, for: Subscriber.ID(app: crm.app, name: "s\($0)")) }
                 )
                 try await addStoppedNode(to: queue, isQueued: true)
-                await monitor.refreshIfDue()
+                try await eventually("the monitor knows its peers") {
+                    await monitor.refreshIfDue()
+                    return monitor.overview.knowsAllPeers
+                }
 
                 try await server.run("FLUSHDB")
                 await monitor.refreshIfDue()

@@ -13,9 +13,9 @@ import Testing
         var probes: [Int] = []
         for second in 0...3600 {
             let now = start + Double(second)
-            guard case .probe = breaker.allowance(at: now) else { continue }
+            guard case .probe(let count) = breaker.allowance(at: now) else { continue }
             probes.append(second)
-            breaker.recordProbe(at: now)
+            breaker.recordProbe(count: count, at: now)
             breaker.record(failure, at: now)
         }
         return (breaker, probes)
@@ -60,9 +60,24 @@ import Testing
     @Test func `an operator's retry ends the wait`() {
         var breaker = CircuitBreaker()
         breaker.record(.noConnection, at: start)
-        breaker.skipBackoff()
+        breaker.retry(at: start)
 
         #expect(breaker.allowance(at: start) == .probe(count: 1))
+    }
+
+    @Test func `an operator's retry releases every event of a subscriber that responds`() {
+        var breaker = outage(.status(500)).breaker
+        breaker.retry(at: start + 3600)
+
+        #expect(breaker.allowance(at: start + 3601) == .all)
+    }
+
+    @Test func `a probe that finds only a rejected event due takes the next event when it comes due`() {
+        var breaker = outage(.status(500)).breaker
+        breaker.recordProbe(count: 1, at: start + 3700)
+        breaker.record(.status(500), at: start + 3700)
+
+        #expect(breaker.allowance(at: start + 3701) == .probe(count: 1))
     }
 
     @Test func `setting the clock back does not prolong the wait`() {

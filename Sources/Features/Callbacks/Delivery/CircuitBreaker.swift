@@ -22,6 +22,15 @@ struct CircuitBreaker {
         let start: Date
         let isUnreachable: Bool
         var lastProbe: Date
+        /// How many more events the last probe may take, because too few were due when it began.
+        var spareCount = 0
+
+        /// Two events if the first might be one that the subscriber always rejects.
+        var probeSize: Int { isUnreachable ? 1 : 2 }
+
+        func isProbeDue(at now: Date) -> Bool {
+            hasPassed(StoredEvent.backoff(since: start, now: lastProbe), since: lastProbe, at: now)
+        }
     }
 
     /// How long a success keeps the breaker closed.
@@ -35,16 +44,19 @@ struct CircuitBreaker {
     func allowance(at now: Date) -> Allowance {
         guard let outage, Self.hasPassed(Self.gracePeriod, since: lastSuccess, at: now) else { return .all }
 
-        let backoff = StoredEvent.backoff(since: outage.start, now: outage.lastProbe)
-        if Self.hasPassed(backoff, since: outage.lastProbe, at: now) {
-            // Probe with two events if the first might be one that the subscriber always rejects.
-            return .probe(count: outage.isUnreachable ? 1 : 2)
-        }
+        let count = outage.isProbeDue(at: now) ? outage.probeSize : outage.spareCount
+        if count > 0 { return .probe(count: count) }
         return outage.isUnreachable ? .nothing : .newEvents
     }
 
-    mutating func recordProbe(at now: Date) {
-        outage?.lastProbe = now
+    mutating func recordProbe(count: Int, at now: Date) {
+        guard var outage else { return }
+        if outage.isProbeDue(at: now) {
+            outage.lastProbe = now
+            outage.spareCount = outage.probeSize
+        }
+        outage.spareCount -= count
+        self.outage = outage
     }
 
     /// Records the result of an attempt, where nil means that the event was delivered.
@@ -60,9 +72,12 @@ struct CircuitBreaker {
         }
     }
 
-    /// Allows the next probe immediately.
-    mutating func skipBackoff() {
+    /// Allows the next probe immediately or, if the subscriber is reachable, an attempt for every event.
+    mutating func retry(at now: Date) {
         outage?.lastProbe = .distantPast
+        if outage?.isUnreachable == false {
+            lastSuccess = now
+        }
     }
 
     /// Also true if the clock was set back, which must not prolong a wait.

@@ -87,6 +87,9 @@ final class Dispatcher: Sendable {
                 let due = isPolling() ? await poll(source) : DueQueues()
                 state.withLock { $0.due[source] = due }
                 let current = directory.value
+                if current !== pushed.directory {
+                    forgetOutages(ofSubscribersChangedFrom: pushed.directory, to: current)
+                }
                 if due != pushed.due || current !== pushed.directory {
                     pushed.ids = due.all.filter { current.subscriber($0)?.client == nil }
                 }
@@ -113,9 +116,9 @@ final class Dispatcher: Sendable {
         record(nil, of: id)
     }
 
-    /// Probes a subscriber immediately if it is down.
+    /// Ends the wait of a subscriber that is down.
     func retryNow(_ id: Subscriber.ID) {
-        state.withLock { $0.breakers[id]?.skipBackoff() }
+        state.withLock { $0.breakers[id]?.retry(at: .now) }
     }
 
     /// Stops starting new deliveries.
@@ -138,13 +141,19 @@ final class Dispatcher: Sendable {
 
         state.withLock { state in
             guard reply.lastRetry != state.lastRetry else { return }
-            // Redis does not say which subscriber an operator wants retried, but the others only get an early probe.
+            // Redis does not say which subscriber an operator wants retried, so the others get an early attempt too.
             state.lastRetry = reply.lastRetry
             for id in state.breakers.keys {
-                state.breakers[id]?.skipBackoff()
+                state.breakers[id]?.retry(at: .now)
             }
         }
         return reply.due
+    }
+
+    private func forgetOutages(ofSubscribersChangedFrom old: Directory, to new: Directory) {
+        state.withLock { state in
+            state.breakers = state.breakers.filter { id, _ in old.subscriber(id) == new.subscriber(id) }
+        }
     }
 
     private func record(_ failure: DeliveryFailure?, of id: Subscriber.ID) {
@@ -216,7 +225,7 @@ final class Dispatcher: Sendable {
 
         let events = await self.claim(claim, from: id, in: source)
         if case .probe = allowance, !events.isEmpty {
-            state.withLock { $0.breakers[id]?.recordProbe(at: .now) }
+            state.withLock { $0.breakers[id]?.recordProbe(count: events.count, at: .now) }
         }
         lane.add(events, at: .now)
         return Array(slots.prefix(events.count))

@@ -60,7 +60,7 @@ final class BacklogMonitor: Sendable {
     func refreshIfDue() async {
         let last = state.withLock { $0 }
         let hasNews = store.diskError != last.overview.diskError || last.overview.redisError != nil
-        if .now < last.nextRefresh, !hasNews, await followCluster(since: last) { return }
+        if .now < last.nextRefresh, !hasNews, last.overview.knowsAllPeers, await followCluster(since: last) { return }
         await refresh()
     }
 

@@ -82,6 +82,12 @@ final class Relay: Sendable {
             if status == .missing || unreadable.contains(key.subscriber) { return .markNotOffered(key) }
             return nil
         }
+        // Offering an event that Redis still has needs no room.
+        state.withLock { state in
+            for case .markNotOffered(let key) in changes {
+                state.fullQueues[key.subscriber] = nil
+            }
+        }
         return (try? await store.inbox.apply(changes)) != nil
     }
 
@@ -103,7 +109,7 @@ final class Relay: Sendable {
         }
     }
 
-    /// An offer claims its rows, which writes to the disk. So we ask first, and not in every round.
+    /// Asks Redis every few seconds, which is cheaper than an offer, because that claims its rows on the disk.
     private func queuesWithRoom(among full: [Subscriber.ID: Int], in queue: SharedQueue) async -> Set<Subscriber.ID> {
         guard !full.isEmpty, .now >= state.withLock({ $0.nextRoomCheck }) else { return [] }
         state.withLock { $0.nextRoomCheck = .now + Self.roomCheckPeriod }

@@ -433,7 +433,9 @@ deleteUnlessType(notesKey, 'list')
 
 -- Redis checks maxmemory only at a script's first write, and never rejects a removal. So the scripts that add data
 -- begin with a write that a full Redis rejects. The others begin with a removal, so that queues can still drain.
-if ARGV[1] == 'offer' or ARGV[1] == 'useSignature' then redis.call('ZINCRBY', sizesKey, 0, TOTAL) end
+if ARGV[1] == 'offer' or ARGV[1] == 'withRoom' or ARGV[1] == 'useSignature' then
+  redis.call('ZINCRBY', sizesKey, 0, TOTAL)
+end
 redis.call('ZREMRANGEBYSCORE', receiptsKey, '-inf', digits(now - RECEIPT_LIFE))
 
 local result = scripts[ARGV[1]](unpack(ARGV, FIRST_ARGUMENT, FIRST_ARGUMENT + 4))
