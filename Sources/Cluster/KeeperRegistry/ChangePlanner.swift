@@ -26,7 +26,12 @@ struct ChangePlanner {
 
     func plan() throws(ChangeRejection) -> Change {
         try checkAuthor()
-        let change = if let repeated = repeatedAddition() { repeated } else { try planAction() }
+        let change =
+            if let repeated = repeatedAddition() {
+                repeated
+            } else {
+                try planAction()
+            }
         // Otherwise a stolen session, which expires, could be exchanged for an admin key, which does not.
         // It could also lock the other admins out.
         if request.isFromSession, affectsAdmin(change) { throw .keyRequired }

@@ -59,7 +59,9 @@ struct HistoryCommand: AsyncParsableCommand {
         if let error = history.error { throw CommandError(.failed, translated: error) }
     }
 
-    /// Parses `--since`. A day begins at midnight in the time zone that the table uses.
+    /// Parses `--since`.
+    ///
+    /// A day begins at midnight in the time zone that the table uses.
     private func start(at now: Date) throws(CommandError) -> Date? {
         guard let since else { return nil }
         if let duration = Duration(text: since) { return now - duration.inSeconds }

@@ -10,7 +10,9 @@ package struct History: Sendable {
     /// Changes to apps, clients and the cluster secret.
     package var changes: [HistoryEntry] = []
     package var logins: [HistoryEntry] = []
-    /// Why the store's lists are missing. The audit trail does not depend on the store.
+    /// Why the store's lists are missing.
+    ///
+    /// The audit trail does not depend on the store.
     package var error: StoreError?
 
     /// Sorts entries into the lists, each of which takes the newest `limit`.

@@ -18,7 +18,9 @@ package struct SettingChange: Equatable, Codable, Sendable {
 }
 
 extension SettingChange {
-    /// Each setting's items by its path. A scalar has one.
+    /// Each setting's items by its path.
+    ///
+    /// A scalar has one.
     private typealias Values = [String: [String]]
 
     /// Lists the differences between two versions of an app or a client, either of which may be missing.

@@ -10,7 +10,9 @@ enum CallTable {
     private static let maxMessages = 16
     /// A later version may add fields, but a message row will always have fewer than a call row.
     private static let fieldsPerMessage = 2..<fieldsPerCall
-    /// The fields of format 1. The address follows them.
+    /// The fields of format 1.
+    ///
+    /// The address follows them.
     private static let fieldsPerCall = 11
 
     static func rows(for calls: [CallRecord]) -> [[String]] {

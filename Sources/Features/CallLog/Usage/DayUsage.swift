@@ -19,7 +19,9 @@ package struct DayUsage: Sendable {
         return totals
     }
 
-    /// Returns the scope's rows. A confined scope gets no `hours`, because those are not counted by app.
+    /// Returns the scope's rows.
+    ///
+    /// A confined scope gets no `hours`, because those are not counted by app.
     func limited(to scope: Scope, on day: BeijingDay) -> DayUsage {
         guard !scope.isEverything else { return self }
         let shown = rows.filter { key, _ in

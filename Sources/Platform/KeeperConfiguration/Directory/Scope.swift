@@ -49,7 +49,9 @@ package struct Scope: Sendable {
         return !apps.isEmpty && apps.isSubset(of: confinement.apps)
     }
 
-    /// Whether a request is visible. `app` is empty if the request was rejected before its app was known.
+    /// Whether a request is visible.
+    ///
+    /// `app` is empty if the request was rejected before its app was known.
     package func includes(requestBy client: String, for app: String, at time: Int) -> Bool {
         isEverything || (app.isEmpty ? owns(client: client) : includes(AppID(app), at: time))
     }

@@ -4,7 +4,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Two teams share a cluster. Everything of the other team has "rival" in its name, or its address.
+/// Two teams share a cluster.
+///
+/// Everything of the other team has "rival" in its name, or its address.
 @Suite(.throttled) struct ConfinementTests {
     private static let rivalAddress = "10.9.9.9"
     private static let everyPermission = "read,refresh,login,call,listen,observe,operate"
