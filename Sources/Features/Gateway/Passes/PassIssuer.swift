@@ -20,6 +20,14 @@ package final class PassIssuer: Sendable {
     ///
     /// It omits the cluster name, so that passes stay valid when a single node becomes a cluster.
     static let purpose = "passes"
+    private static let maxVerifiedPasses = 4096
+
+    /// A pass, and everything else that its signature covers.
+    private struct Signed: Hashable {
+        let text: String
+        let keyDigest: [UInt8]
+        let account: String
+    }
 
     private let keyring: Keyring
     private let formerKeyring: Keyring?
@@ -28,6 +36,8 @@ package final class PassIssuer: Sendable {
     /// We do not know when the node joined its cluster, so each restart accepts the former key for one more lifetime.
     private let formerKeyCutoff = PassIssuer.now + lifetimeSeconds
     private let latestIssuedExpiry = Mutex<Int?>(nil)
+    /// A program sends the same pass for hours, so its signature is checked only once.
+    private let verifiedPasses = Mutex<Set<Signed>>([])
 
     /// Creates an issuer.
     ///
@@ -83,13 +93,30 @@ package final class PassIssuer: Sendable {
     /// secret should not break them.
     /// - Parameter app: Nil if the app is no longer in the configuration.
     static func sign(_ pass: Pass, clientKey: Client.Key, app: App?, with keyring: Keyring) -> String {
-        let account = [app?.corporation, app?.baseURL].compactMap(\.self).joined(separator: " ")
-        let signed = clientKey.digest + Crypto.sha256(account.utf8) + pass.claims
+        let signed = clientKey.digest + Crypto.sha256(account(of: app).utf8) + pass.claims
         let signature = keyring.hmac(signed).prefix(Pass.signatureBytes)
         return pass.text(withSignature: Array(signature))
     }
 
+    private static func account(of app: App?) -> String {
+        [app?.corporation, app?.baseURL].compactMap(\.self).joined(separator: " ")
+    }
+
     private func isAuthentic(_ text: String, claiming pass: Pass, clientKey: Client.Key, app: App?) -> Bool {
+        let signed = Signed(text: text, keyDigest: clientKey.digest, account: Self.account(of: app))
+        if verifiedPasses.withLock({ $0.contains(signed) }) { return true }
+        guard hasValidSignature(text, claiming: pass, clientKey: clientKey, app: app) else { return false }
+
+        verifiedPasses.withLock { passes in
+            if passes.count >= Self.maxVerifiedPasses {
+                passes.removeAll()
+            }
+            passes.insert(signed)
+        }
+        return true
+    }
+
+    private func hasValidSignature(_ text: String, claiming pass: Pass, clientKey: Client.Key, app: App?) -> Bool {
         var keyrings = keyring.perSecret
         if let formerKeyring, pass.expiry <= formerKeyCutoff {
             keyrings.append(formerKeyring)
