@@ -365,7 +365,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             ]
         ),
         .testTarget(name: "LocalizationTests", dependencies: ["Localization"]),
-        .testTarget(name: "StorageTests", dependencies: ["Basics", "Storage"]),
+        .testTarget(name: "StorageTests", dependencies: ["Basics", "KeeperCore", "Storage", "TestSupport"]),
         .testTarget(
             name: "WeChatAPITests",
             dependencies: [

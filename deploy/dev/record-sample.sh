@@ -1,15 +1,18 @@
 #!/usr/bin/env bash
-# Saves what the debug build writes to its state directory and to Redis, as Tests/Samples/VERSION.tar.gz. UpgradeTests
-# starts later versions on this data. Run it for each release that changes what is stored, and keep the older samples.
+# Saves what a node writes to its state directory and to Redis, as Tests/Samples/format-N.tar.gz. UpgradeTests starts
+# later versions on this data. Run it whenever what is stored changes, and keep the older samples.
 #
-#   deploy/dev/record-sample.sh [PORT]     Uses PORT and the next two. Default: 21300.
+#   deploy/dev/record-sample.sh N [PORT]     Uses PORT and the next two. Default: 21300.
+#
+# WXKEEPER_PROGRAM names the node's program, if it is not the debug build.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 deploy/dev/install.sh faketime jq
 
 PATH=$PWD/.build/debug:$PATH
-sample=$PWD/Tests/Samples/$(wxkeeper --version).tar.gz
-port=${1:-21300}
+program=${WXKEEPER_PROGRAM:-wxkeeper}
+sample=$PWD/Tests/Samples/format-${1:?give the number of the format}.tar.gz
+port=${2:-21300}
 wechat_port=$((port + 1))
 redis_port=$((port + 2))
 url=http://127.0.0.1:$port
@@ -39,10 +42,11 @@ record() {
     mkdir "$folder"
     cat >"$folder/wxkeeper.yaml" <<YAML
 node: { state: state, drain: 0s }
+wechat: { wecom-url: "http://127.0.0.1:$wechat_port" }
 clients: [{ id: admin, key: { value: $admin_key }, can: [admin] }]
 ${2:-}
 YAML
-    WXKEEPER_NODE_ID=old "${in_the_future[@]}" wxkeeper serve --config "$folder/wxkeeper.yaml" &
+    WXKEEPER_NODE_ID=old "${in_the_future[@]}" "$program" serve --config "$folder/wxkeeper.yaml" &
     node=$!
 
     request GET /readyz >/dev/null
@@ -54,6 +58,11 @@ YAML
     curl --silent "$url/cgi-bin/token?grant_type=client_credential&appid=wxsample&secret=$(<"$folder/key")" |
         jq -j .access_token >"$folder/pass"
     faketime --exclude-monotonic -f +50y wxkeeper-lab push "$url/callback/wxsample" 'sent before the upgrade'
+
+    # What docs/guides/backup.md takes from a running node.
+    mkdir --mode 700 "$folder/backup"
+    tar --create --exclude={'*.sqlite*','*.sock',notifications,roster,state} --directory "$folder/state" . |
+        tar --extract --directory "$folder/backup"
 
     kill "$node"
     wait "$node"

@@ -197,6 +197,7 @@ package final class NodeService: Sendable {
             await withTaskExecutorPreference(thread) { await runLoop() }
 
             await withTimeout(Self.historyFlushTimeout) { await self.historyWriter.flush() }
+            await registrar.close()
             group.cancelAll()
         }
     }

@@ -127,6 +127,13 @@ package final class Registrar: Sendable {
         }
     }
 
+    /// Leaves the local copy as one snapshot.
+    ///
+    /// Call this just before `run` is cancelled.
+    package func close() async {
+        await enqueue { await $0.close() }
+    }
+
     /// Applies the changes that are currently in the store.
     package func synchronize() async {
         await enqueue { await $0.synchronize() }

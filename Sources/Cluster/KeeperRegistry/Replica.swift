@@ -23,8 +23,12 @@ struct Replica: Sendable {
     private let copy: RegistryFile
     /// Nil on a single node.
     private var follower: LogFollower?
-    private var isSaved: Bool
+    /// The entries that the copy lacks.
+    private var unsaved: Set<RegistryEntry.Name> = []
+    /// Whether appending to the copy is not enough, for example because it may hold a change that was never made.
+    private var needsRewriting: Bool
     private var hasCopy: Bool
+    private var hasAppended = false
     private var hasEverMissedStore = false
     private var nextDiskAttempt = ContinuousClock.now
     /// Nil if the `CallbackKeysFile` is up to date.
@@ -36,7 +40,7 @@ struct Replica: Sendable {
         self.copy = copy
         follower = log.map(LogFollower.init)
         hasCopy = !contents.isMissing
-        isSaved = !contents.needsSaving
+        needsRewriting = contents.needsSaving || contents.isOpen
         state = Registrar.State(registry: Registry(file: file, copy: contents))
     }
 
@@ -88,7 +92,7 @@ struct Replica: Sendable {
             unixMilliseconds: Date.now.unixMilliseconds,
             versionID: .random(in: 0 ... .max)
         )
-        isSaved = merge(retired).isEmpty && isSaved
+        unsaved.formUnion(merge(retired))
         if !formerKeys.isEmpty || !state.registry.fileCallbackKeys.isEmpty {
             nextFileKeysAttempt = .now
         }
@@ -106,10 +110,16 @@ struct Replica: Sendable {
     /// Saves any unsaved entries, or else checks that the disk is writable.
     mutating func checkDisk() async throws(StoreError) {
         if needsSaving {
-            try await save(state.registry)
+            try await save(state.registry, changed: unsaved)
         } else {
             try await useDisk { copy throws(StoreError) in try await copy.checkWritable() }
         }
+    }
+
+    /// Drops the superseded and deleted entries from the copy.
+    func close() async {
+        guard hasAppended else { return }
+        try? await copy.close(with: state.registry.records)
     }
 
     private mutating func saveIfDue() async {
@@ -128,10 +138,12 @@ struct Replica: Sendable {
         guard .now >= nextSweep else { return }
         nextSweep = .now + Self.sweepPeriod
         if state.registry.forgetEntries(expiredBefore: Date.now.unixSeconds - Self.expiryMarginSeconds) {
-            isSaved = false
+            needsRewriting = true
             await publish(changedApps: [])
         }
     }
+
+    private var isSaved: Bool { unsaved.isEmpty && !needsRewriting }
 
     /// Whether the copy has to be written.
     ///
@@ -174,7 +186,7 @@ struct Replica: Sendable {
 
     private mutating func publishChanges(in names: Set<RegistryEntry.Name>) async {
         guard !names.isEmpty else { return }
-        isSaved = false
+        unsaved.formUnion(names)
         guard !names.allSatisfy(\.isAudit) else { return }
         await publish(changedApps: Set(names.compactMap(\.app)))
     }
@@ -270,7 +282,7 @@ struct Replica: Sendable {
 
         do {
             // If this fails and the change is in the log, we read it back like any other node's.
-            try await save(next)
+            try await save(next, changed: unsaved.union(entries.map(\.header.name)))
             return true
         } catch {
             throw .unconfirmed(change.summary)
@@ -284,9 +296,18 @@ struct Replica: Sendable {
         await apply(Registrar.Update(directory: state.directory, file: state.registry.file, changedApps: changedApps))
     }
 
-    private mutating func save(_ registry: Registry) async throws(StoreError) {
-        try await useDisk { copy throws(StoreError) in try await copy.write(registry.entries.values.map(\.json)) }
-        isSaved = true
+    private mutating func save(_ registry: Registry, changed: Set<RegistryEntry.Name>) async throws(StoreError) {
+        let records = changed.compactMap { registry.entries[$0]?.json }
+        let canAppend = !needsRewriting && !records.isEmpty
+        needsRewriting = true
+        if canAppend {
+            hasAppended = true
+            try await useDisk { copy throws(StoreError) in try await copy.append(records) { registry.records } }
+        } else {
+            try await useDisk { copy throws(StoreError) in try await copy.write(registry.records) }
+        }
+        needsRewriting = false
+        unsaved = []
         hasCopy = true
     }
 
@@ -301,6 +322,10 @@ struct Replica: Sendable {
             throw error
         }
     }
+}
+
+extension Registry {
+    fileprivate var records: [[UInt8]] { entries.values.map(\.json) }
 }
 
 extension RegistryEntry.Name {

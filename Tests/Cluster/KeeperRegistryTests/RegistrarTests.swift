@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 import KeeperStore
@@ -294,6 +295,37 @@ extension Registrar.State {
                 await #expect(throws: ChangeRejection.self) { try await registrar.commit(.revoke("shop")) }
             }
             #expect(try await harness.run("a").has(client: "shop"))
+        }
+    }
+
+    @Test func `changes are appended to the local copy, and closing it drops the superseded ones`() async throws {
+        try await Harness.with { harness in
+            let copy = RegistryFile(folder: harness.sandbox.path + "/a", cluster: "test", keyring: Keyring(secret))
+            try await harness.run("a") { registrar in
+                _ = try await registrar.commit(.putApp("wxgone"))
+                _ = try await registrar.commit(.removeApp("wxgone"))
+                let entryCount = registrar.state.registry.entries.count
+                #expect(try copy.read().records.count == entryCount + 1)
+
+                await registrar.close()
+                #expect(try copy.read().records.count == entryCount)
+                #expect(try copy.read().isOpen == false)
+            }
+        }
+    }
+
+    @Test func `a damaged change in the local copy stops the node`() async throws {
+        try await Harness.with { harness in
+            try await harness.run("a") { registrar in
+                _ = try await registrar.commit(.putClient("shop"))
+                _ = try await registrar.commit(.revoke("shop"))
+            }
+            let file = URL(filePath: harness.sandbox.path + "/a/registry")
+            var bytes = try Data(contentsOf: file)
+            bytes[try #require(bytes.lastIndex { $0 != 0 })] ^= 1
+            try bytes.write(to: file)
+
+            await #expect(throws: RegistryFile.Unusable.self) { try await harness.run("a") }
         }
     }
 

@@ -1,5 +1,6 @@
 import Foundation
 import KeeperCore
+import Storage
 import TestSupport
 import Testing
 
@@ -26,6 +27,33 @@ extension StoreTests {
                 #expect(seen.holder == bob)
                 #expect(seen.server != begun.server)
                 #expect(await restarted.history(.terms, limit: 9, before: .soon) == [[1]])
+            }
+        }
+
+        @Test func `a write adds only its own record to the file`() async throws {
+            try await withFileStore { store, folder in
+                try await store.put()
+                try await store.put(credential(version: 8), over: 7)
+                try await store.put(credential(version: 9), over: 8)
+
+                let bytes = try Data(contentsOf: URL(filePath: folder + "/state"))
+                let changes = try #require(Journal.parse(Array(bytes))).changes
+                #expect(changes.count == 2)
+                #expect(changes.first?.count == changes.last?.count)
+            }
+        }
+
+        @Test func `history that could not be written is saved with the next write`() async throws {
+            try await withFileStore { store, folder in
+                try files.createDirectory(atPath: folder + "/state.new", withIntermediateDirectories: false)
+                await store.append([1], to: .terms, before: .soon)
+                await #expect(throws: StoreError.self) { try await store.put() }
+                try files.removeItem(atPath: folder + "/state.new")
+                await store.append([2], to: .terms, before: .soon)
+                try await store.put()
+
+                try files.copyItem(atPath: folder, toPath: folder + "-at-crash")
+                #expect(try await open(folder + "-at-crash").history(.terms, limit: 9, before: .soon) == [[2], [1]])
             }
         }
 

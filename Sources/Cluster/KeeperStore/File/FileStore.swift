@@ -23,10 +23,12 @@ package actor FileStore: Store {
     private let file: StateFile
     /// The lease and the records, including changes that have not reached the disk yet.
     private var memory: MemoryStore
-    /// Each list has its newest entry first.
-    private var history: [HistoryList: [Data]]
-    /// The contents of the file on disk.
+    /// The records on disk, and the history up to the last write.
     private var saved: StateFile.Contents
+    /// What the next save will write.
+    private var unsaved: [StateFile.Entry] = []
+    /// What the save in progress is writing.
+    private var saving: [StateFile.Entry] = []
     /// The next save, which has not started yet.
     ///
     /// All changes made before the write starts are saved together.
@@ -50,7 +52,6 @@ package actor FileStore: Store {
 
         self.file = file
         saved = contents
-        history = contents.history
         memory = MemoryStore(server: .random(in: 1 ... .max), records: contents.records)
 
         let (stream, continuation) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
@@ -87,8 +88,14 @@ package actor FileStore: Store {
             reply.records = tick.reads.map { saved.records[$0] }
         case .release:
             break
-        case .begin, .store, .finish, .put:
-            try await save(before: deadline)
+        case .begin(let begin):
+            try await save(begin.credentialID, before: deadline)
+        case .store(let store):
+            try await save(store.credentialID, before: deadline)
+        case .finish(let finish):
+            try await save(finish.credentialID, before: deadline)
+        case .put(let put):
+            try await save(put.credentialID, before: deadline)
         }
 
         if outcome.hasChanged {
@@ -100,15 +107,15 @@ package actor FileStore: Store {
     /// Returns without waiting for the disk.
     package func append(_ entry: [UInt8], to list: HistoryList, before deadline: ContinuousClock.Instant) {
         guard !isClosed, entry.count <= HistoryList.maxEntryBytes else { return }
-
-        let keptEntries = history[list, default: []].prefix(list.capacity - 1)
-        history[list] = [Data(entry)] + keptEntries
+        unsaved.append(.event(list, Data(entry)))
         queueSave()
     }
 
     package func history(_ list: HistoryList, limit: Int, before deadline: ContinuousClock.Instant) -> [[UInt8]] {
         guard limit > 0 else { return [] }
-        return history[list, default: []].prefix(limit).map(Array.init)
+        var latest = StateFile.Contents(history: saved.history)
+        latest.apply(saving + unsaved)
+        return latest.history[list, default: []].prefix(limit).map(Array.init)
     }
 
     /// Does nothing, because mirrors need Redis.
@@ -125,17 +132,27 @@ package actor FileStore: Store {
     ///
     /// You only need to call this if you never call `run()`.
     package func close() async {
+        guard !isClosed else { return }
         isClosed = true
         await writer?.value
+        // If this fails, the file is still complete.
+        _ = await file.replace(with: saved)
         file.unlock()
         hintContinuation.finish()
     }
 
     // MARK: Saving
 
-    /// Writes the file again, with the primary secret.
+    /// Returns once the whole file is encrypted with the primary secret, which the first save ensures.
     package func reencrypt() async throws(StoreError) {
         try await save(before: .now + Self.reencryptionTimeout)
+    }
+
+    private func save(_ id: CredentialID, before deadline: ContinuousClock.Instant) async throws(StoreError) {
+        if let record = memory.records[id], !isClosed {
+            unsaved.append(.record(id, record))
+        }
+        try await save(before: deadline)
     }
 
     /// Returns once all changes so far are on disk.
@@ -162,21 +179,27 @@ package actor FileStore: Store {
     private func writeQueuedSaves() async {
         while let save = queuedSave {
             queuedSave = nil
-            let contents = StateFile.Contents(records: memory.records, history: history)
-            let outcome = await file.write(contents)
+            saving = exchange(&unsaved, with: [])
+            let outcome = await file.append(saving, to: saved)
 
-            switch outcome {
-            case .success:
-                saved = contents
-            case .failure:
+            if case .failure = outcome {
                 // As in Redis, a rejected command changes nothing. Commands that arrived during the write depend on its
-                // changes, so they are rolled back and fail too.
+                // changes, so they are rolled back and fail too. The history is kept for the next write.
                 memory.records = saved.records
+                saving = (saving + exchange(&unsaved, with: [])).filter(\.isEvent)
                 queuedSave?.succeed(outcome)
                 queuedSave = nil
             }
+            saved.apply(exchange(&saving, with: []))
             save.succeed(outcome)
         }
         writer = nil
+    }
+}
+
+extension StateFile.Entry {
+    fileprivate var isEvent: Bool {
+        guard case .event = self else { return false }
+        return true
     }
 }

@@ -6,7 +6,7 @@ import KeeperCore
 import Storage
 import Synchronization
 
-/// The file behind `FileStore`: JSON lines, encrypted as a whole and replaced atomically.
+/// The file behind `FileStore`: a `Journal` whose snapshot and changes are encrypted JSON lines.
 ///
 /// Its directory also holds the `NodeSecrets`, and a lock that keeps other processes out.
 final class StateFile: Sendable {
@@ -14,39 +14,56 @@ final class StateFile: Sendable {
         var records: [CredentialID: Record] = [:]
         /// Each list has its newest entry first.
         var history: [HistoryList: [Data]] = [:]
+
+        mutating func apply(_ entries: [Entry]) {
+            for entry in entries {
+                switch entry {
+                case .record(let id, let record):
+                    records[id] = record
+                case .history(let lists):
+                    history = lists
+                case .event(let list, let event):
+                    history[list] = [event] + history[list, default: []].prefix(list.capacity - 1)
+                }
+            }
+        }
     }
 
     /// One line of the file.
     ///
     /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
-    private enum Entry: Codable {
+    enum Entry: Codable {
         case record(CredentialID, Record)
         case history([HistoryList: [Data]])
+        /// An addition to the history. Snapshots never have one.
+        case event(HistoryList, Data)
     }
 
     private struct EncodedRecord {
         let record: Record
-        let json: Data
+        let json: [UInt8]
     }
 
-    private static let context = "state"
+    private static let name = "state"
     private static let newline = UInt8(ascii: "\n")
 
     let secrets: NodeSecrets
 
     private let folder: String
+    private let journal: Journal
     private let keyring: Keyring
     /// The lock is a separate file, because a lock on the state file would be lost when that file is replaced.
     private let lockFile: OpenFile
     /// Writes run on this queue, because they block.
     private let queue = DispatchQueue(label: "state-file")
-    /// Caches each record's JSON, because encoding thousands of records takes longer than writing them.
+    /// Caches each record's JSON, because encoding thousands of records for a snapshot would hold up other writes.
     private let encodedRecords = Mutex<[CredentialID: EncodedRecord]>([:])
 
     /// Takes the lock, then reads or creates the secret.
     init(folder: String) throws(StoreError) {
         lockFile = try StateDirectory.lock(folder)
         self.folder = folder
+        journal = Journal(Self.name, in: folder)
         secrets = try NodeSecrets(creatingIn: folder)
         keyring = secrets.keyring.derived(for: "state file")
     }
@@ -61,26 +78,20 @@ final class StateFile: Sendable {
     ///
     /// A read error is thrown instead of being treated as corruption, because the file may still be intact.
     func read() throws(StoreError) -> Contents? {
-        guard let encrypted = try Self.readEncrypted(in: folder) else { return Contents() }
-        guard let plain = keyring.decrypt([UInt8](encrypted), context: Self.context) else { return nil }
+        guard let bytes = try Self.readEncrypted(in: folder) else { return Contents() }
+        guard let file = Journal.parse([UInt8](bytes)) else { return nil }
 
         var contents = Contents()
-        for json in Data(plain).split(separator: Self.newline) {
-            guard let entry = try? JSON.decode(Entry.self, from: json) else { return nil }
-            switch entry {
-            case .record(let id, let record):
-                contents.records[id] = record
-                encodedRecords.withLock { $0[id] = EncodedRecord(record: record, json: json) }
-            case .history(let history):
-                contents.history = history
-            }
+        for part in [file.snapshot] + file.changes {
+            guard let entries = decrypt(part) else { return nil }
+            contents.apply(entries)
         }
         return contents
     }
 
     /// Returns nil if the file is missing.
     static func readEncrypted(in folder: String) throws(StoreError) -> Data? {
-        try readIfPresent("state", in: folder)
+        try readIfPresent(name, in: folder)
     }
 
     /// Returns nil if the directory or the file is missing.
@@ -101,45 +112,68 @@ final class StateFile: Sendable {
 
     // MARK: Writing
 
-    /// Succeeds once the contents are on disk.
+    /// Succeeds once the changes are on disk.
     ///
-    /// After a failure, the file is unchanged, or has the new contents but may lose them in a power failure.
-    func write(_ contents: Contents) async -> Result<Void, StoreError> {
-        await withCheckedContinuation { continuation in
-            queue.async {
-                continuation.resume(returning: self.writeBlocking(contents))
+    /// After a failure, the file has either all of them or none, until the next write.
+    ///
+    /// - Parameter saved: The contents without the changes.
+    func append(_ changes: [Entry], to saved: Contents) async -> Result<Void, StoreError> {
+        await onQueue { [self] () throws(StoreError) in
+            try journal.append(encrypt(changes)) {
+                var contents = saved
+                contents.apply(changes)
+                return snapshot(of: contents)
             }
         }
     }
 
-    private func writeBlocking(_ contents: Contents) -> Result<Void, StoreError> {
-        do {
-            let encrypted = try keyring.encrypt(encode(contents), context: Self.context)
-            try OpenFile.replace("state", in: folder, with: Data(encrypted))
-            return .success(())
-        } catch let error as StoreError {
-            return .failure(error)
-        } catch {
-            return .failure(.rejected(.systemError(Excerpt("\(error)"))))
+    /// Leaves the file without the records that have been replaced since its last snapshot.
+    func replace(with contents: Contents) async -> Result<Void, StoreError> {
+        await onQueue { [self] () throws(StoreError) in try journal.replace(with: snapshot(of: contents)) }
+    }
+
+    private func onQueue(_ work: @escaping @Sendable () throws(StoreError) -> Void) async -> Result<Void, StoreError> {
+        await withCheckedContinuation { continuation in
+            queue.async { continuation.resume(returning: Result(catching: work)) }
         }
     }
 
-    private func encode(_ contents: Contents) throws -> Data {
-        var plain = try JSONEncoder().encode(Entry.history(contents.history))
-        for (id, record) in contents.records {
+    // MARK: Encoding
+
+    private func snapshot(of contents: Contents) -> [UInt8] {
+        encrypt([.history(contents.history)] + contents.records.map(Entry.record))
+    }
+
+    private func encrypt(_ entries: [Entry]) -> [UInt8] {
+        var plain: [UInt8] = []
+        for entry in entries {
+            plain.append(contentsOf: encode(entry))
             plain.append(Self.newline)
-            plain.append(try encode(record, of: id))
         }
-        return plain
+        return keyring.encrypt(plain, context: Self.name)
     }
 
-    private func encode(_ record: Record, of id: CredentialID) throws -> Data {
-        try encodedRecords.withLock { encodedRecords in
+    private func decrypt(_ part: [UInt8]) -> [Entry]? {
+        guard let plain = keyring.decrypt(part, context: Self.name) else { return nil }
+        return try? plain.split(separator: Self.newline).map { try decode(Array($0)) }
+    }
+
+    private func encode(_ entry: Entry) -> [UInt8] {
+        guard case .record(let id, let record) = entry else { return JSON.encode(entry) }
+        return encodedRecords.withLock { encodedRecords in
             if let last = encodedRecords[id], last.record == record { return last.json }
 
-            let json = try JSONEncoder().encode(Entry.record(id, record))
+            let json = JSON.encode(entry)
             encodedRecords[id] = EncodedRecord(record: record, json: json)
             return json
         }
+    }
+
+    private func decode(_ json: [UInt8]) throws -> Entry {
+        let entry = try JSON.decode(Entry.self, from: json)
+        if case .record(let id, let record) = entry {
+            encodedRecords.withLock { $0[id] = EncodedRecord(record: record, json: json) }
+        }
+        return entry
     }
 }

@@ -3,7 +3,7 @@ import FoundationEssentials
 package import KeeperCore
 package import Storage
 
-/// A node's local copy of the registry's entries: JSON lines, encrypted as a whole and replaced atomically.
+/// A node's local copy of the registry's entries: a `Journal` whose snapshot and changes are encrypted JSON lines.
 ///
 /// A node without entries or an admin does not create the file, and so needs no directory. To write it, the caller
 /// must hold the directory's lock. See `StateDirectory`.
@@ -17,15 +17,18 @@ package final class RegistryFile: Sendable {
     }
 
     package struct Contents: Sendable {
+        /// They may include entries that have since been superseded or deleted.
         package var records: [[UInt8]] = []
         /// Whether the records were encrypted with an earlier key, and still have to be saved with the current one.
         package var needsSaving = false
         /// Whether the node has no copy, as opposed to a copy without entries.
         package var isMissing = false
+        /// Whether the file was copied from a running node, or left by one that did not stop normally.
+        package var isOpen = false
     }
 
     private static let name = "registry"
-    /// In a cluster, the file's first line is this prefix followed by the cluster name.
+    /// In a cluster, the snapshot's first line is this prefix followed by the cluster name.
     ///
     /// The name is needed to decrypt the rest.
     private static let headerPrefix = "cluster: "
@@ -42,6 +45,7 @@ package final class RegistryFile: Sendable {
     ///
     /// Keys are derived on demand, because the file may have been written under a different cluster name.
     private let keyring: Keyring
+    private let journal: Journal
     private let disk: DiskQueue
 
     /// - Parameters:
@@ -50,12 +54,13 @@ package final class RegistryFile: Sendable {
     ///   - keyring: Its secondary secret is `cluster.secondary-secret`, or the one in `NodeSecrets`.
     package init(folder: String, cluster: String? = nil, keyring: Keyring) {
         self.folder = folder
+        journal = Journal(Self.name, in: folder)
         disk = DiskQueue(folder: folder)
         self.cluster = cluster ?? ""
         self.keyring = keyring
     }
 
-    package var path: String { "\(folder)/\(Self.name)" }
+    package var path: String { journal.path }
 
     /// The file beside this one, with the same secret.
     package var callbackKeys: CallbackKeysFile { CallbackKeysFile(folder: folder, keyring: keyring, disk: disk) }
@@ -67,14 +72,16 @@ package final class RegistryFile: Sendable {
     package func read() throws(Unusable) -> Contents {
         guard let bytes = try readIfPresent(Self.name) else { return Contents(isMissing: true) }
         if bytes.starts(with: Self.emptyPrefix.utf8) { return Contents(isMissing: bytes != emptyCopy) }
+        guard let file = Journal.parse(bytes) else { throw .undecryptable(path: path, isSingleNode: cluster.isEmpty) }
 
-        let (writtenCluster, encrypted) = Self.splitHeader(from: bytes)
+        let (writtenCluster, snapshot) = Self.splitHeader(from: file.snapshot)
+        let encrypted = [snapshot] + file.changes
         if let records = Self.decrypt(encrypted, of: cluster, with: keyring.primary) {
-            return Contents(records: records)
+            return Contents(records: records, isOpen: file.isOpen)
         }
         for former in formerKeyrings(ofCluster: writtenCluster) {
             guard let records = Self.decrypt(encrypted, of: writtenCluster, with: former) else { continue }
-            return Contents(records: records, needsSaving: true)
+            return Contents(records: records, needsSaving: true, isOpen: file.isOpen)
         }
         if writtenCluster.isEmpty {
             // A single node wrote the file, so the real cause may be that we cannot read its secret.
@@ -87,22 +94,31 @@ package final class RegistryFile: Sendable {
         throw .undecryptable(path: path, isSingleNode: cluster.isEmpty)
     }
 
-    /// Returns once the records are on disk.
+    /// Replaces the file, and returns once the records are on disk.
     ///
     /// After `timedOut`, they may still be written.
     package func write(_ records: [[UInt8]]) async throws(StoreError) {
         try await disk.run { [self] () throws(StoreError) in
-            guard !records.isEmpty else { return try OpenFile.replace(Self.name, in: folder, with: emptyCopy) }
+            try journal.replace(with: records.isEmpty ? emptyCopy : snapshot(of: records))
+        }
+    }
 
-            var plain: [UInt8] = []
-            plain.reserveCapacity(records.reduce(0) { $0 + $1.count + 1 })
-            for record in records {
-                plain.append(contentsOf: record)
-                plain.append(Self.newline)
-            }
-            let header = cluster.isEmpty ? "" : "\(Self.headerPrefix)\(cluster)\n"
-            let encrypted = keyring.derived(for: Self.purpose(of: cluster)).encrypt(plain, context: Self.name)
-            try OpenFile.replace(Self.name, in: folder, with: Data(header.utf8) + Data(encrypted))
+    /// Adds records, and returns once they are on disk.
+    ///
+    /// After a failure, they may still be written. Call `write` next, to be sure of what the file holds.
+    ///
+    /// - Parameter all: Returns every record, including the new ones. Most calls do not need it.
+    package func append(_ records: [[UInt8]], of all: @escaping @Sendable () -> [[UInt8]]) async throws(StoreError) {
+        try await disk.run { [self] () throws(StoreError) in
+            try journal.append(encrypt(records)) { snapshot(of: all()) }
+        }
+    }
+
+    /// Leaves only these records in the file, if this process has appended to it and nothing has replaced it since.
+    package func close(with records: [[UInt8]]) async throws(StoreError) {
+        try await disk.run { [self] () throws(StoreError) in
+            guard journal.isOpen else { return }
+            try journal.replace(with: snapshot(of: records))
         }
     }
 
@@ -123,23 +139,37 @@ package final class RegistryFile: Sendable {
         }
     }
 
-    // MARK: Reading
+    // MARK: Encoding
 
-    private var emptyCopy: Data { Data("\(Self.emptyPrefix)\(cluster)\n".utf8) }
+    private func snapshot(of records: [[UInt8]]) -> [UInt8] {
+        let header = cluster.isEmpty ? "" : "\(Self.headerPrefix)\(cluster)\n"
+        return Array(header.utf8) + encrypt(records)
+    }
 
-    private func readIfPresent(_ name: String) throws(Unusable) -> Data? {
+    private func encrypt(_ records: [[UInt8]]) -> [UInt8] {
+        var plain: [UInt8] = []
+        for record in records {
+            plain.append(contentsOf: record)
+            plain.append(Self.newline)
+        }
+        return keyring.derived(for: Self.purpose(of: cluster)).encrypt(plain, context: Self.name)
+    }
+
+    private var emptyCopy: [UInt8] { Array("\(Self.emptyPrefix)\(cluster)\n".utf8) }
+
+    private func readIfPresent(_ name: String) throws(Unusable) -> [UInt8]? {
         do {
-            return try StateFile.readIfPresent(name, in: folder)
+            return try StateFile.readIfPresent(name, in: folder).map(Array.init)
         } catch {
             throw .unreadable(error)
         }
     }
 
     /// The cluster name is empty if a single node wrote the file.
-    private static func splitHeader(from bytes: Data) -> (cluster: String, encrypted: Data) {
+    private static func splitHeader(from bytes: [UInt8]) -> (cluster: String, encrypted: [UInt8]) {
         guard bytes.starts(with: headerPrefix.utf8), let end = bytes.firstIndex(of: newline) else { return ("", bytes) }
         let name = bytes[..<end].dropFirst(headerPrefix.utf8.count)
-        return (String(utf8: Array(name)), Data(bytes[(end + 1)...]))
+        return (String(utf8: Array(name)), Array(bytes[(end + 1)...]))
     }
 
     /// The keyrings that this node may have used earlier, either in `writtenCluster` or as a single node.
@@ -150,9 +180,14 @@ package final class RegistryFile: Sendable {
         return [(try? NodeSecrets(in: folder))?.keyring, keyring].compactMap(\.self)
     }
 
-    private static func decrypt(_ encrypted: Data, of cluster: String, with keyring: Keyring) -> [[UInt8]]? {
-        let plain = keyring.derived(for: purpose(of: cluster)).decrypt([UInt8](encrypted), context: name)
-        return plain?.split(separator: newline).map(Array.init)
+    private static func decrypt(_ parts: [[UInt8]], of cluster: String, with keyring: Keyring) -> [[UInt8]]? {
+        let fileKeyring = keyring.derived(for: purpose(of: cluster))
+        var records: [[UInt8]] = []
+        for part in parts {
+            guard let plain = fileKeyring.decrypt(part, context: name) else { return nil }
+            records += plain.split(separator: newline).map(Array.init)
+        }
+        return records
     }
 
     private static func purpose(of cluster: String) -> String { "registry file \(cluster)" }

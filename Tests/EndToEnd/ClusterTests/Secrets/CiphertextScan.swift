@@ -1,5 +1,6 @@
 import Basics
 import FoundationEssentials
+import Storage
 import TestSupport
 
 /// Searches Redis and the raw bytes of the state directories for anything that a cluster secret decrypts.
@@ -35,8 +36,11 @@ struct CiphertextScan {
         for node in cluster.nodes {
             for name in ["registry", "roster", "state"] {
                 let file = FileManager.default.contents(atPath: "\(cluster.sandbox.path)/state-\(node.name)/\(name)")
-                let encrypted = (file ?? Data()).trimmingPrefix("cluster: lab\n".utf8)
-                candidates.insert(Array(encrypted.prefix(Self.sampleBytes)))
+                guard let file, let journal = Journal.parse(Array(file)) else { continue }
+                for part in [journal.snapshot] + journal.changes {
+                    let encrypted = part.trimmingPrefix("cluster: lab\n".utf8)
+                    candidates.insert(Array(encrypted.prefix(Self.sampleBytes)))
+                }
             }
         }
         candidates.remove([])

@@ -1,11 +1,11 @@
 import TestSupport
 import Testing
 
-/// Starts this version on the data that each release has left behind.
+/// Starts this version on the data that each storage format has left behind.
 ///
 /// `deploy/dev/record-sample.sh` records the samples. Never replace one that has been released.
 @Suite(.throttled, .serialized) struct UpgradeTests {
-    private static let releases = ["1.0.0-rc.1"]
+    private static let releases = ["format-1", "format-2", "format-3"]
 
     @Test(arguments: releases) func `a single node keeps its state`(from release: String) async throws {
         try await Machine.with { machine in
@@ -16,6 +16,47 @@ import Testing
             try await machine.expectTokenAndPass()
             try await machine.expectChanges()
         }
+    }
+
+    @Test(arguments: releases) func `a backup of a running node is restored`(from release: String) async throws {
+        try await Machine.with { machine in
+            try await machine.unpack("single", from: release)
+            try await machine.run("rm -r state && mv backup state").checked()
+            try await machine.serveSample("WXKEEPER_NODE_ID=new")
+
+            try await machine.expectClients()
+        }
+    }
+
+    @Test func `a node that is killed at any step of its first writes keeps its state`() async throws {
+        var step = 1
+        while try await isKilledAndRecovers(atSync: step) {
+            step += 1
+        }
+        #expect(step > 8, "both files are opened, appended to and closed")
+    }
+
+    private func isKilledAndRecovers(atSync step: Int) async throws -> Bool {
+        var wasKilled = false
+        try await Machine.with { machine in
+            try await machine.unpack("single", from: "format-1")
+            let library = try await machine.sandbox.compileLibrary("kill_at_sync.c")
+            let node = try await machine.startSample("WXKEEPER_NODE_ID=old LD_PRELOAD=\(library) KILL_AT_SYNC=\(step)")
+            let added = try await machine.run(
+                "until wxkeeper health >/dev/null; do kill -0 \(node.processID) || exit; sleep 0.1; done; "
+                    + "\(asAdmin) client add late --apps all"
+            )
+            node.send(.terminate)
+            wasKilled = try await node.ended() != .exited(0)
+
+            try await machine.serveSample("WXKEEPER_NODE_ID=old")
+            try await machine.expectClients()
+            try await machine.expectToken()
+            if added.terminationStatus == .exited(0) {
+                try await machine.run("\(asAdmin) client show late").checked()
+            }
+        }
+        return wasKilled
     }
 
     @Test(arguments: releases, ["mv", "cp"])
@@ -79,22 +120,34 @@ import Testing
     }
 }
 
+private let asAdmin = "WXKEEPER_KEY=the-admin-key-of-the-samples wxkeeper"
+
 extension Machine {
     fileprivate func unpack(_ folder: String, from release: String) async throws {
         try await run("tar -xf '\(repositoryPath)/Tests/Samples/\(release).tar.gz' && mv \(folder)/* .").checked()
     }
 
     /// Starts a node that cannot reach WeChat, so that a token can come only from the sample.
+    fileprivate func startSample(_ variables: String) async throws -> ChildProcess {
+        let addresses = "WXKEEPER_LISTEN=\(address) WXKEEPER_WECHAT_BASE_URL=http://127.0.0.1:\(try sandbox.port())"
+        return try await start("\(variables) \(addresses) wxkeeper serve --config wxkeeper.yaml")
+    }
+
     @discardableResult
     fileprivate func serveSample(_ variables: String) async throws -> ChildProcess {
-        let addresses = "WXKEEPER_LISTEN=\(address) WXKEEPER_WECHAT_BASE_URL=http://127.0.0.1:\(try sandbox.port())"
-        let node = try await start("\(variables) \(addresses) wxkeeper serve --config wxkeeper.yaml")
+        let node = try await startSample(variables)
         try await node.waitFor("listening")
         return node
     }
 
     fileprivate func expectClientsAndEvent() async throws {
         try await waitUntil(curl("/events?appid=wxsample&wait=1"), prints: "sent before the upgrade")
+        try await expectClients()
+    }
+
+    fileprivate func expectClients() async throws {
+        try await waitUntil("\(asAdmin) app list", prints: "wxsample")
+        try await waitUntil("\(asAdmin) client list", prints: "shop")
         try await waitUntil(curl("/token", keyFile: "revoked-key"), prints: #""errcode":401"#)
     }
 
@@ -111,14 +164,11 @@ extension Machine {
     }
 
     fileprivate func expectChanges() async throws {
-        try await waitUntil("WXKEEPER_KEY=the-admin-key-of-the-samples wxkeeper history", prints: "revoked client")
+        try await waitUntil("\(asAdmin) history", prints: "revoked client")
     }
 
     fileprivate func expectOldMember() async throws {
-        try await waitUntil(
-            "WXKEEPER_KEY=the-admin-key-of-the-samples wxkeeper node list | grep ^old",
-            prints: "stopped"
-        )
+        try await waitUntil("\(asAdmin) node list | grep ^old", prints: "stopped")
     }
 
     private func curl(_ target: String, keyFile: String = "key") -> String {
