@@ -128,11 +128,26 @@ import WeChatSimulator
             node.fake.reload(configuration)
             let oldKeyPass = try await node.pass(for: "bot")
             let newKeyPass = try await node.pass(for: "new")
+            #expect(try await node.get("/cgi-bin/echo?access_token=\(oldKeyPass)")["method"] == "GET")
 
             configuration.clients[bot].keys.removeFirst()
             node.fake.reload(configuration)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(oldKeyPass)").errcode == 42001)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(newKeyPass)")["method"] == "GET")
+        }
+    }
+
+    @Test func `a pass that has worked stops working when its app gets another server`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            let call = "/cgi-bin/echo?access_token=\(try await node.pass(for: "bot"))"
+            #expect(try await node.get(call)["method"] == "GET")
+
+            var configuration = node.server.resources.directory.value.configuration
+            let app = try #require(configuration.apps.firstIndex { $0.id.rawValue == "wx1" })
+            configuration.apps[app].baseURL = wechat.url
+            node.fake.reload(configuration)
+
+            #expect(try await node.get(call).errcode == 42001)
         }
     }
 

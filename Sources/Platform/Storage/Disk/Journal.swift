@@ -113,7 +113,15 @@ package final class Journal: Sendable {
         let end = Int64(Header.size + part.count)
         let header = Header(id: .random(in: 0 ... .max), fileSize: end + Int64(room.count), end: end)
         try OpenFile.replace(name, in: directory, with: Data(header.bytes + part + room))
+        dropFromCache()
         return header
+    }
+
+    /// Linux caches a large write in pieces of up to 2 MB, and would count a whole piece as dirty for each change.
+    private func dropFromCache() {
+        guard let file = try? FileDescriptor.openPrivate(path, .readOnly) else { return }
+        posix_fadvise(file.rawValue, 0, 0, POSIX_FADV_DONTNEED)
+        try? file.close()
     }
 
     private func append(_ part: [UInt8], after current: Header) throws(StoreError) -> Header {
