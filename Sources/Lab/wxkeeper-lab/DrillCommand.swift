@@ -11,7 +11,7 @@ struct DrillCommand: AsyncParsableCommand {
         abstract: "Run failure drills on temporary clusters under load.",
         discussion: """
             Each run takes 15 to 90 seconds, except for the 'storm' drill. Exits with status 1 if a guarantee is \
-            violated. See docs/reference/drill.md.
+            violated. See docs/internals/laboratory.md.
             """
     )
 

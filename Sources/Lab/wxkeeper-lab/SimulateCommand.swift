@@ -9,8 +9,8 @@ struct SimulateCommand: AsyncParsableCommand {
         commandName: "simulate",
         abstract: "Run the WeChat simulator.",
         discussion: """
-            The control API is under /simulator/ (see docs/reference/drill.md). It has no authentication, so listen on \
-            a loopback address only.
+            The control API is under /simulator/ (see docs/internals/laboratory.md). It has no authentication, so \
+            listen on a loopback address only.
             """
     )
 

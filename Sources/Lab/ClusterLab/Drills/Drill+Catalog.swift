@@ -3,7 +3,7 @@ import Localization
 import WeChatSimulator
 
 extension Drill {
-    /// All drills, in the same order as in docs/reference/drill.md.
+    /// All drills, in the same order as in docs/internals/laboratory.md.
     package static let all = outages + impairments
 
     private static let outages: [Drill] = [

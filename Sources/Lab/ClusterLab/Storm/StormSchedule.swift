@@ -4,7 +4,7 @@ import KeeperCore
 ///
 /// A round has one Redis fault and one or two node faults, which overlap randomly and are all repaired before the round
 /// ends. In every other round, one of the node faults is an ``Impairment`` that outlasts the rest. Subscribers can stay
-/// down for several rounds. docs/reference/drill.md explains which faults are never combined, and why.
+/// down for several rounds. docs/internals/storm.md explains which faults are never combined, and why.
 package struct StormSchedule: Sendable {
     package struct Step: Equatable, Sendable {
         /// The time since the start of the round, not counting how long the earlier steps take.

@@ -1,7 +1,7 @@
 import Basics
 import KeeperCore
 
-// The control API is for manual use and for tests in other languages. See docs/reference/drill.md.
+// The control API is for manual use and for tests in other languages. See docs/internals/laboratory.md.
 extension SimulatorCore {
     static let controlPrefix = "/simulator/"
     private static let maxListedCalls = 10_000
@@ -27,7 +27,7 @@ extension SimulatorCore {
         case ("GET", "fault"): return listFaults()
         case ("DELETE", "fault"): return try clearFaults(parameters)
         default:
-            let message = "unknown endpoint \(request.method) \(request.path); see docs/reference/drill.md"
+            let message = "unknown endpoint \(request.method) \(request.path); see docs/internals/laboratory.md"
             throw ControlError(httpStatus: 404, message: message)
         }
     }

@@ -89,7 +89,7 @@ import WeChatSimulator
         #expect(broken.output.contains("seed "))
     }
 
-    @Test(arguments: ["docs/reference/drill.md", "docs/zh/reference/drill.md"])
+    @Test(arguments: ["docs/internals/laboratory.md", "docs/zh/internals/laboratory.md"])
     func `every drill is documented`(page: String) throws {
         let text = try readFile("\(repositoryPath)/\(page)")
         let names = Drill.all.map(\.name) + [StormDrill.name]
