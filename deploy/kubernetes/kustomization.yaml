@@ -11,7 +11,7 @@ resources:
   - network.yaml
   # With the Prometheus operator:
   # - monitor.yaml
-# The generated name includes a hash, so editing the file triggers a rolling update.
+# The generated name includes a hash, so running pods keep their settings until restart.sh replaces them.
 configMapGenerator:
   - name: wxkeeper
     files: [wxkeeper.yaml]

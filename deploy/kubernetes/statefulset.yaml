@@ -5,8 +5,14 @@ metadata:
 spec:
   serviceName: wxkeeper-nodes
   replicas: 3
-  # Pods start together, but are still updated one at a time.
+  # A pod that is down must not keep the others from being created.
   podManagementPolicy: Parallel
+  # restart.sh replaces the pods. With Parallel, Kubernetes' own rollout deletes a healthy pod while another is down,
+  # and before 1.34 it ignores minReadySeconds.
+  updateStrategy:
+    type: OnDelete
+    # Clears the default of an existing StatefulSet, which OnDelete does not allow.
+    rollingUpdate: null
   # Cluster DNS may return a replaced pod's old address for 30 seconds, so wait that long before replacing the next.
   minReadySeconds: 30
   selector:

@@ -23,7 +23,7 @@ class ControlPlane:
     """Keeps its data and logs in `folder`, which must not exist yet."""
 
     def __init__(self, folder):
-        folder.mkdir(mode=0o700)
+        folder.mkdir(mode=0o700, parents=True)
         self.folder = folder
         self.kubeconfig = f"--kubeconfig={folder}/kubeconfig"
         self.processes = []

@@ -8,7 +8,7 @@ from control_plane import ControlPlane, wait_until
 class KubernetesTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cluster = ControlPlane(Path(".build/control-plane").resolve())
+        cls.cluster = cluster = ControlPlane(Path(".build/control-plane/manifests").resolve())
         cls.addClassCleanup(cluster.stop)
         cluster.start()
         cluster.kubectl("create", "--filename=deploy/dev/containers/small-cluster.yaml")
