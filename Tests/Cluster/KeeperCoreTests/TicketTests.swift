@@ -22,16 +22,19 @@ import Testing
         #expect(cluster.time { cluster.serves(.stableTicket) } < 305)
     }
 
-    @Test func `a ticket is fetched right after its end, even if a regular check has just missed that`() {
+    @Test func `a ticket is fetched right after its end, even if a regular check has just missed that`() throws {
         let cluster = SimulatedCluster([.stable, .stableTicket], schedules: [Schedule()])
-        let ticket = cluster.leader.snapshot.credentials[.stableTicket]
-        let end = (ticket?.firstFetchedAt ?? .origin) + .seconds(7200)
-        cluster.run(for: cluster.leader.seconds(until: end) + 1)
-        let callsBefore = cluster.calls.count { $0.kind != .stable }
+        let ticket = try #require(cluster.leader.snapshot.credentials[.stableTicket])
+        let end = ticket.firstFetchedAt + .seconds(7200)
+        // This check still gets the old ticket, and moves the next regular one to 200 s after the end.
+        cluster.run(for: cluster.leader.seconds(until: end) - 100)
+        _ = cluster.refresh(.forced, .stableTicket)
+        cluster.run(for: cluster.leader.seconds(until: end))
 
-        cluster.run(for: 4)
+        // A simulated clock drifts far more than a real one, so end the ticket by the node's clock.
+        cluster.world.weChat.revoke(.stableTicket)
 
-        #expect(cluster.calls.count { $0.kind != .stable } > callsBefore || cluster.serves(.stableTicket))
+        #expect(cluster.time { cluster.serves(.stableTicket) } < 4)
     }
 
     @Test func `a forced refresh replaces an ended ticket, and leaves the token alone`() {
