@@ -34,7 +34,10 @@ import Testing
             "not healthy": { $0.apps[0].state = .failing },
             "c is down": { $0.nodesMissing = [.init(name: "c", faults: [])] },
             "degraded": { $0.nodes[1].faults = ["wechat"] },
-            "differ from the leader's": { ($0.nodes[0].accounts, $0.nodes[1].accounts) = ("one", "other") },
+            "differ from the leader's": { status in
+                status.nodes[0].accounts = "one"
+                status.nodes[1].accounts = "other"
+            },
             "versions differ": { $0.nodes[1].version = "9" },
             "single node": { $0.nodes.removeLast() },
         ]

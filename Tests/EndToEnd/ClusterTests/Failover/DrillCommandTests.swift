@@ -153,7 +153,11 @@ enum StandbyFault: CaseIterable {
         case .wrongSecret:
             let right = cluster.plan.apps[1].secret
             let wrong = String(repeating: "ab", count: 16)
-            try node.configure(replacing: isPresent ? right : wrong, with: isPresent ? wrong : right)
+            if isPresent {
+                try node.configure(replacing: right, with: wrong)
+            } else {
+                try node.configure(replacing: wrong, with: right)
+            }
             try await ProcessResult(running: "wxkeeper", ["reload", "--config", node.file]).checked()
         }
     }
