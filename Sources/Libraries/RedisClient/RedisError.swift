@@ -44,6 +44,8 @@ package indirect enum RedisError: Error, Equatable, Sendable {
     case noSentinel(cause: RedisError)
     /// The last sentinel that failed replied with an error, which usually means wrong credentials or a wrong port.
     case rejectedBySentinels
+    /// A sentinel told us the master's address, and so accepts our login, but rejected `SENTINEL MASTER`.
+    case sentinelMasterRejected
     case unknownMaster(name: String)
 
     // MARK: Redis Cluster errors

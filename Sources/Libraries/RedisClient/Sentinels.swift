@@ -132,7 +132,8 @@
         let replies = try await sentinel.pipeline(commands, before: .now + RedisConnection.timeout)
 
         let master = try endpoint(fromAddress: replies[1].get())
-        let epoch = try Int(replies[0].get()[field: "config-epoch"].text) ?? 0
+        guard let state = try? replies[0].get() else { throw .sentinelMasterRejected }
+        let epoch = Int(state[field: "config-epoch"].text) ?? 0
         return Vote(master: master, epoch: epoch)
     }
 

@@ -4,6 +4,36 @@ package import Localization
 extension StoreRejection {
     package var message: Message {
         switch self {
+        case Self.scriptCheck:
+            Message(
+                code: "redis-command",
+                severity: .critical,
+                summary: Localized(
+                    en: "the Redis proxy's script check rejects wxkeeper's scripts",
+                    zh: "Redis 代理的脚本检查拒绝了 wxkeeper 的脚本"
+                ),
+                advice: Localized(
+                    en: "on Alibaba Cloud, set the instance's parameter script_check_enable to 0, and keep redis://",
+                    zh: "请在阿里云控制台把实例参数 script_check_enable 设为 0，地址仍然用 redis://"
+                ),
+                consequence: .renewalHalted
+            )
+        case Self.sentinelMaster:
+            Message(
+                code: "redis-command",
+                severity: .critical,
+                summary: Localized(en: "SENTINEL MASTER is not allowed", zh: "哨兵不允许执行 SENTINEL MASTER"),
+                advice: Localized(
+                    en: """
+                        give the user in cluster.sentinel +sentinel|master. Alibaba Cloud's Sentinel-compatible mode \
+                        lacks the command, so there use redis:// with the instance's own address
+                        """,
+                    zh: """
+                        请给 cluster.sentinel 的用户加上 +sentinel|master 权限。\
+                        阿里云的 Sentinel 兼容模式没有这条命令，请改用 redis:// 加实例的连接地址
+                        """
+                )
+            )
         case .redis(let reason, let command):
             reason.message(blaming: command)
         case .file(.diskFull, let path, _):

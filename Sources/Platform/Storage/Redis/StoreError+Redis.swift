@@ -24,6 +24,7 @@ extension StoreError {
             case .system(let description): .unreachable(.systemError(Excerpt(description)))
             case .noSentinel(let cause): .unreachable(.noSentinel(cause: StoreError(cause, script: nil)))
             case .rejectedBySentinels: .unreachable(.rejectedBySentinels)
+            case .sentinelMasterRejected: .rejected(.sentinelMaster)
             case .unknownMaster(let name): .unreachable(.unknownMaster(name: name))
             case .noClusterServer(let cause): .unreachable(.noClusterServer(cause: StoreError(cause, script: nil)))
             case .slotMoved: .unreachable(.slotMoved)

@@ -2,6 +2,14 @@ import Basics
 import KeeperCore
 
 extension StoreRejection {
+    // These two have their own advice. They are not new reasons, because an older node could not decode the heartbeat
+    // that carries one.
+
+    /// Alibaba Cloud's cluster proxy has inspected a script, and refuses to run it.
+    static let scriptCheck = StoreRejection.redis(.clusterMode, command: "EVAL")
+    /// An ACL forbids `SENTINEL MASTER`, or the server only imitates a sentinel.
+    static let sentinelMaster = StoreRejection.redis(.commandUnavailable, command: "SENTINEL MASTER")
+
     /// The errors that have their own Redis error code.
     private static let redisCodes: KeyValuePairs<String, RedisReason> = [
         "OOM": .outOfMemory,
@@ -40,7 +48,6 @@ extension StoreRejection {
         "CLUSTERDOWN ": .clusterMode,
         "CROSSSLOT ": .clusterMode,
         "cluster mode": .clusterMode,
-        "for redis cluster": .clusterMode,
         "same slot": .clusterMode,
         // twemproxy passes on the text of its `errno`, such as "Connection refused" or "Connection timed out".
         "ERR Connection ": .unreachableBehindProxy,
@@ -66,6 +73,11 @@ extension StoreRejection {
     /// None of the text is kept, because it may quote our arguments or untrusted data.
     init(redisError text: String, script: LuaScript?) {
         let error = text.printable(limit: Self.maxErrorBytes)
+        if error.contains("for redis cluster") {
+            self = .scriptCheck
+            return
+        }
+
         let reason = Self.reason(for: error)
         let command = Self.isCommandSpecific(error, reason: reason) ? script?.commands.blamed(in: error) : nil
         self = .redis(reason, command: command)

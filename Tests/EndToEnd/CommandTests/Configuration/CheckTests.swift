@@ -183,7 +183,7 @@ import WeChatSimulator
     @Test(arguments: [
         ("ERR This Redis command is not allowed from script", "including in Lua scripts"),
         ("ERR command 'TIME' not support for your account", "needs (TIME)"),
-        ("ERR bad lua script for redis cluster", "redis+cluster://"),
+        ("ERR bad lua script for redis cluster", "script_check_enable to 0"),
         ("ERR 4711: ask the vendor", "must allow Lua scripts"),
     ])
     func `a live check shows the error from a managed Redis`(reply: String, advice: String) async throws {
@@ -196,6 +196,21 @@ import WeChatSimulator
 
             #expect(errors.contains("Redis replied: \(reply)"))
             #expect(errors.contains(advice))
+        }
+    }
+
+    @Test func `a live check does not blame the password if only SENTINEL MASTER is rejected`() async throws {
+        try await Machine.with { machine in
+            let port = try machine.sandbox.port()
+            try await machine.start("imitated_sentinel.py \(port)").waitFor("bound")
+            let url = "redis+sentinel://127.0.0.1:\(port)/main"
+            try machine.configure("cluster: { redis: '\(url)', secret: { value: \(clientKey) } }")
+
+            let errors = try await machine.run(liveCheck).errors
+
+            #expect(errors.contains("SENTINEL MASTER is not allowed"), "\(errors)")
+            #expect(errors.contains("use redis:// with the instance's own address"))
+            #expect(!errors.contains("credentials"))
         }
     }
 
