@@ -1,6 +1,6 @@
 package import Localization
 
-/// All errors in a configuration, in file order.
+/// All errors in a configuration, in file order, with any hints that may explain them.
 package struct ConfigurationError: Error, CustomStringConvertible {
     package let problems: [Problem]
 

@@ -29,7 +29,8 @@ struct SecretOptions: ParsableArguments {
     /// Like `read`, but returns nil if the answer or the input is empty.
     func readIfGiven() throws -> JSONValue? {
         if secretFile != nil { return try read() }
-        let piped = isatty(STDIN_FILENO) == 1 ? nil : readLine()?.trimmed
+        let isTerminal = isatty(STDIN_FILENO) == 1
+        let piped = isTerminal ? nil : try Secret.text(ofFile: "-", source: "--secret-file")
         return try Prompt.optionalAppSecret(given: piped).map(JSONValue.text)
     }
 }

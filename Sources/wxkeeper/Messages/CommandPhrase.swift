@@ -41,12 +41,16 @@ package enum CommandPhrase {
         Localized(en: "cannot write \(verbatim: path): \(reason)", zh: "无法写入 \(verbatim: path)：\(reason)")
     }
 
-    package static func cannotReadSecret(source: String, reason: String) -> Localized {
+    package static func cannotReadSecret(source: String, reason: some Localizable) -> Localized {
         Localized(en: "\(source): cannot read the file: \(reason)", zh: "\(source)：无法读取文件：\(reason)")
     }
 
     package static func emptySecretFile(source: String) -> Localized {
         Localized(en: "\(source): the file is empty", zh: "\(source)：文件为空")
+    }
+
+    static func emptyInput(source: String) -> Localized {
+        Localized(en: "\(source): the line on standard input is empty", zh: "\(source)：标准输入为空")
     }
 
     package static let replaceLostKey = Localized(
@@ -56,8 +60,8 @@ package enum CommandPhrase {
 
     package static func malformedSecret(source: String) -> Localized {
         Localized(
-            en: "\(source): expected one line of ASCII without spaces",
-            zh: "\(source)：内容应为一行不含空格的 ASCII 字符"
+            en: "\(source): expected one line of ASCII, without spaces or invisible characters",
+            zh: "\(source)：内容应为一行 ASCII 字符，不能有空格或不可见字符"
         )
     }
 

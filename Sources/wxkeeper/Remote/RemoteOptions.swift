@@ -161,7 +161,8 @@ struct RemoteOptions: ParsableArguments {
         do {
             return try HTTPURL(url)
         } catch {
-            throw CommandError(.usage, translated: "--url: \(error)")
+            let cause = ForeignSyntax(inValue: url)?.text(in: .user) ?? "\(error)"
+            throw CommandError(.usage, translated: "--url: \(cause)")
         }
     }
 
@@ -183,7 +184,7 @@ struct RemoteOptions: ParsableArguments {
             return Target(url: url, keys: [key])
         }
         if let key = ProcessEnvironment.value(of: "WXKEEPER_KEY") {
-            return Target(url: url, keys: [try Secret(word: key.trimmed, source: "WXKEEPER_KEY")])
+            return Target(url: url, keys: [try Secret(word: key, source: "WXKEEPER_KEY")])
         }
 
         let holders: [DefaultKey.Holder] = [.admin, .programs]

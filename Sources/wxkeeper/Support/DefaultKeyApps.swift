@@ -3,6 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperRegistry
 import KeeperStore
+import Localization
 import Storage
 
 /// The file that lists the apps of the generated `client.key`, one per line.
@@ -21,9 +22,9 @@ struct DefaultKeyApps {
         guard FileManager.default.fileExists(atPath: path) else { return nil }
         let text: String
         do {
-            text = try SmallFile(path: path, limit: Self.maxBytes).text
+            text = try SmallFile(path: path, limit: Self.maxBytes).text()
         } catch {
-            throw CommandError(.configuration, CommandPhrase.cannotReadSecret(source: path, reason: "\(error)"))
+            throw CommandError(.configuration, CommandPhrase.cannotReadSecret(source: path, reason: error))
         }
 
         let appids = text.split(whereSeparator: \.isWhitespace).map(String.init)

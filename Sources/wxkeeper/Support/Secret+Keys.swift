@@ -1,5 +1,4 @@
 import Basics
-import Glibc
 import KeeperConfiguration
 import Localization
 
@@ -13,28 +12,34 @@ extension Secret {
     ///
     /// Errors mention `source` instead of the path, in case the user passed the secret itself by mistake.
     init(file path: String, source: String, adviceIfEmpty: Localized? = nil) throws(CommandError) {
-        let text: String
-        if path == "-" {
-            text = readLine() ?? ""
-        } else {
-            do {
-                text = try SmallFile(path: path).text
-            } catch {
-                throw CommandError(.usage, CommandPhrase.cannotReadSecret(source: source, reason: "\(error)"))
-            }
-            guard !text.trimmed.isEmpty else {
-                throw CommandError(.usage, CommandPhrase.emptySecretFile(source: source).followed(by: adviceIfEmpty))
-            }
+        let text = try Self.text(ofFile: path, source: source)
+        guard !text.isEmpty else {
+            let phrase =
+                path == "-" ? CommandPhrase.emptyInput(source: source) : CommandPhrase.emptySecretFile(source: source)
+            throw CommandError(.usage, phrase.followed(by: adviceIfEmpty))
         }
-        try self.init(word: text.trimmed, source: source)
+        try self.init(word: text, source: source)
     }
 
-    /// Accepts only visible ASCII, which is safe in an HTTP header.
+    /// Accepts only visible ASCII, which is safe in an HTTP header, and warns about the syntax of a `.env` file.
     init(word: String, source: String) throws(CommandError) {
+        if let syntax = ForeignSyntax(inValue: word) {
+            Terminal.warn("\(source): \(syntax.text(in: .user))")
+        }
         guard !word.isEmpty, word.utf8.allSatisfy(\.isVisible) else {
             throw CommandError(.usage, CommandPhrase.malformedSecret(source: source))
         }
         self.init(word)
+    }
+
+    /// Reads the text of a secret, which may be empty, as `init(file:source:adviceIfEmpty:)` does.
+    static func text(ofFile path: String, source: String) throws(CommandError) -> String {
+        do {
+            if path == "-" { return try SmallFile.lineOfStandardInput() }
+            return try SmallFile(path: path).text()
+        } catch {
+            throw CommandError(.usage, CommandPhrase.cannotReadSecret(source: source, reason: error))
+        }
     }
 
     /// The hash in hexadecimal, as it appears in the configuration.

@@ -41,6 +41,27 @@ import Testing
         }
     }
 
+    @Test(arguments: [Array("\u{FEFF}".utf8), Array("friendlyName: ".utf8) + [0xD6, 0xD0, 0x0A]])
+    func `a byte order mark or a comment in GBK may precede each certificate`(prefix: [UInt8]) async throws {
+        try await withFiles { files in
+            let blocks = try [files.leaf, files.authority].map { try prefix + Array(readFile($0.path).utf8) }
+            try Data(blocks.joined()).write(to: URL(filePath: files.folder + "/joined.pem"))
+
+            let configuration = try read(node(serving: "joined"), in: files.folder)
+
+            #expect(configuration.node.tls?.chain.count == 2)
+        }
+    }
+
+    @Test func `certificates that were joined without a line break are reported as malformed`() async throws {
+        try await withFiles { files in
+            let text = try readFile(files.leaf.path).dropLast() + readFile(files.authority.path)
+            try files.sandbox.write(String(text), to: "joined.pem")
+
+            expectOne(errors(node(serving: "joined"), in: files.folder), containing: "on a line of its own")
+        }
+    }
+
     @Test func `a certificate with its chain is accepted`() async throws {
         try await withFiles { files in
             let chain = try readFile(files.leaf.path) + readFile(files.authority.path)
@@ -81,7 +102,7 @@ import Testing
             let chain = try readFile(files.leaf.path) + readFile(files.authority.path)
             _ = try files.sandbox.write(String(chain.dropLast(40)), to: "cut.pem")
 
-            expectOne(errors(node(serving: "cut"), in: files.folder), containing: "certificates in PEM")
+            expectOne(errors(node(serving: "cut"), in: files.folder), containing: "complete PEM blocks")
         }
     }
 

@@ -117,6 +117,17 @@ import Testing
         }
     }
 
+    @Test func `a secret in UTF-16 is rejected for its encoding`() async throws {
+        try await Sandbox.with { sandbox in
+            let bytes: [UInt8] = [0xFF, 0xFE] + secret.utf8.flatMap { [$0, 0] }
+            try Data(bytes).write(to: URL(filePath: sandbox.path + "/key"))
+
+            let found = errors("apps: [{ appid: wx2, secret: { file: key } }]", in: sandbox.path)
+
+            expectOne(found, containing: "not as GBK or UTF-16")
+        }
+    }
+
     @Test(arguments: [
         (cluster("redis://:password@localhost"), true),
         ("wechat: { proxy: 'http://user:password@localhost:3128' }", true),

@@ -50,6 +50,9 @@ import Testing
         ("node: { state: /dev/null/x }", "directory"),
         ("node: { public: '0.0.0.0:2130' }", "a different port"),
         ("node: { id: '${NONE}' }", "variable NONE is not set"),
+        ("node: { id: caf\u{E9} }", "caf<U+00E9>"),
+        ("```yaml\nnode: {}\n```", "remove any ``` line"),
+        ("node:\n\tid: a", "instead of tabs"),
         ("node:\n  id:a", "space after the colon"),
         ("node: {}\n---\nnode: {}", "second document"),
         ("wechat: { base-url: 'http://far' }", "https://"),
@@ -89,7 +92,7 @@ import Testing
         ("{ value: short }", "16 to 512"),
         (#"{ value: '"${S}"' }"#, "in quotes"),
         ("{ env: S, file: f }", "exactly one"),
-        ("{ file: /dev/zero }", "too large"),
+        ("{ file: /dev/zero }", "too large, the limit is 4 KiB"),
     ])
     func `an error in a secret is reported once`(secret: String, explanation: String) {
         expectOne(errors("apps: [{ appid: wx2, secret: \(secret) }]"), containing: explanation)
@@ -129,6 +132,8 @@ import Testing
         ("node: # 节点：甲\n  id：a\n  drain: 1s", "："),
         ("node:\n  id: “a”", "“"),
         ("\n" + client("can: [read，refresh]"), "，"),
+        ("node:\n  id: a；", "；"),
+        ("node:\n  drain: ５s", "ASCII `5`"),
         ("node:\n\u{3000}id: a", "U+3000"),
         ("node:\n  id:\u{A0}a", "U+00A0"),
         ("node:\n  id: a\u{200B}", "U+200B"),

@@ -44,9 +44,30 @@ extension Allowed {
         zh: "请用 UTF-8 编码保存，不要用 GBK"
     )
 
+    static let yamlFile = Allowed.advice(
+        en: "--config takes YAML. Load variables with EnvironmentFile=, env_file or --env-file",
+        zh: "--config 只接受 YAML；环境变量请用 EnvironmentFile=、env_file 或 --env-file 加载"
+    )
+
+    static let noReservedCharacter = Allowed.advice(
+        en: "Indent with spaces instead of tabs, remove any ``` line, and quote a value that begins with @ or %",
+        zh: "请用空格而不是 Tab 缩进，删除 ``` 所在的行；以 @ 或 % 开头的值要加引号"
+    )
+
+    static let quotedReference = Allowed.advice(
+        en: "Inside { } or [ ], put a value with ${NAME} in quotes",
+        zh: "在 { } 或 [ ] 里，含有 ${NAME} 的值要加引号"
+    )
+
     package static let plainSpace = Allowed.advice(en: "Remove it or use an ASCII space", zh: "请删除，或改用半角空格")
 
     package static func ascii(_ character: Character) -> Allowed {
+        if character == ";" {
+            return .advice(
+                en: "Use the ASCII `:` after a key, and `,` between items",
+                zh: "键名后请用半角的 `:`，各项之间请用半角的 `,`"
+            )
+        }
         let ascii = Allowed.advice(
             en: "Use the ASCII `\(String(character))`",
             zh: "请改用半角的 `\(String(character))`"
@@ -142,6 +163,8 @@ extension Allowed {
 
     package static let definedVariable = Allowed.advice(en: "Set it in wxkeeper's environment", zh: "请先设置该变量")
 
+    static let envMapping = Allowed.advice(en: "Write { env: NAME }, without $", zh: "请写成 { env: 变量名 }，不带 $")
+
     package static let variableReference = Allowed(
         en: "${NAME}, or $${ for a literal ${",
         zh: "${NAME}；要表示 ${ 本身请写 $${"
@@ -186,11 +209,19 @@ extension Allowed {
         zh: "当前用户可以写入或创建的目录"
     )
 
-    package static let pemCertificates = Allowed(en: "certificates in PEM format", zh: "PEM 格式的证书")
+    package static let pemCertificates = Allowed(
+        en: "certificates in PEM format, saved as UTF-8 (not UTF-16, DER or PFX)",
+        zh: "PEM 格式的证书，保存为 UTF-8（不能是 UTF-16、DER 或 PFX）"
+    )
+
+    static let pemLines = Allowed(
+        en: "complete PEM blocks, not indented, with each BEGIN and END on a line of its own",
+        zh: "完整的 PEM 内容，不带缩进，每个 BEGIN 和 END 各占一行"
+    )
 
     package static let pemPrivateKey = Allowed(
-        en: "an unencrypted private key in PEM format",
-        zh: "不带密码的 PEM 私钥"
+        en: "an unencrypted private key in PEM format, saved as UTF-8 (not UTF-16, DER or PFX)",
+        zh: "不带密码的 PEM 私钥，保存为 UTF-8（不能是 UTF-16、DER 或 PFX）"
     )
 
     package static let matchingKey = Allowed(en: "the key of the first certificate", zh: "第一张证书的私钥")

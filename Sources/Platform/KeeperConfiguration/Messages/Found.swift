@@ -27,6 +27,8 @@ extension Found {
         zh: "嵌套过深或内容过多"
     )
 
+    static let dotEnvFile = Found(en: "this looks like a .env file", zh: "这看起来是 .env 文件")
+
     package static let invalidKey = Found(en: "invalid key", zh: "无效的键名")
 
     package static let alias = Found(en: "aliases are not supported", zh: "不支持别名（*）")
@@ -36,11 +38,9 @@ extension Found {
     }
 
     package static func invisible(_ character: Unicode.Scalar) -> Found {
-        let padding = character.value < 0x100 ? "00" : ""
-        let code = "U+" + padding + String(character.value, radix: 16, uppercase: true)
-        return Found(
-            en: "unexpected full-width space or invisible character \(code)",
-            zh: "含有全角空格或不可见字符 \(code)"
+        Found(
+            en: "unexpected full-width space or invisible character \(character.codePoint)",
+            zh: "含有全角空格或不可见字符 \(character.codePoint)"
         )
     }
 
@@ -89,6 +89,13 @@ extension Found {
 
     package static let unclosedVariable = Found(en: "${ has no closing }", zh: "${ 后面缺少 }")
 
+    static let variableWithDefault = Found(
+        en: "${…} takes only a name, without spaces or a default such as :-value",
+        zh: "${…} 里只能写变量名，不能有空格，也不支持 :-value 这类默认值"
+    )
+
+    static let referenceForSecret = Found(en: "a secret is not read from a variable this way", zh: "密钥不能这样引用环境变量")
+
     // MARK: Secrets
 
     package static let hiddenValue = Found(en: "invalid value (not shown)", zh: "写法不对（内容已隐藏）")
@@ -98,10 +105,7 @@ extension Found {
         zh: "密钥里有空格、不可见字符或非 ASCII 字符"
     )
 
-    package static let quotedSecret = Found(
-        en: "the secret is in quotes, which docker --env-file does not remove",
-        zh: "密钥两端带引号（docker --env-file 不会去掉引号）"
-    )
+    package static let quotedSecret = Found(en: "the secret is in quotes", zh: "密钥两端带引号")
 
     package static func secret(length: Int) -> Found {
         Found(en: "the secret has \(length) characters", zh: "密钥长度为 \(length)")
@@ -114,6 +118,8 @@ extension Found {
     }
 
     package static let fileWithoutCertificate = Found(en: "the file contains no certificate", zh: "文件里没有证书")
+
+    static let malformedCertificate = Found(en: "a certificate in the file is malformed", zh: "文件里的证书格式有误")
 
     package static let fileWithoutPrivateKey = Found(en: "the file contains no usable key", zh: "文件里没有可用的私钥")
 

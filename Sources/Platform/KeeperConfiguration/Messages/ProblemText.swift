@@ -24,7 +24,7 @@ extension ProblemText {
         ProblemText(en: "\(found). \(allowed)", zh: "\(found)；\(allowed)")
     }
 
-    package static func unreadableConfiguration(reason: String) -> ProblemText {
+    package static func unreadableFile(reason: SmallFile.Failure) -> ProblemText {
         ProblemText(en: "cannot read the file: \(reason)", zh: "文件读取失败（\(reason)）")
     }
 
@@ -180,6 +180,19 @@ extension ProblemText {
     package static let appidLooksLikeCorpID = ProblemText(
         en: "this looks like a WeCom corpid. WeCom apps need kind: wecom and corpid in the configuration file",
         zh: "这看起来是企业微信的 corpid；企业微信应用要在配置文件里填写 kind: wecom 和 corpid"
+    )
+
+    static let garbledVariable = ProblemText(
+        en: """
+            ignored, because its name is in lower case, or includes `export`, a space or the byte order mark of a \
+            .env file. Write exactly NAME=value, in UTF-8 without a BOM
+            """,
+        zh: "已忽略：变量名是小写，或者带上了 `export`、空格或 .env 文件的 BOM；请写成“变量名=值”，并保存为不带 BOM 的 UTF-8"
+    )
+
+    static let fileVariable = ProblemText(
+        en: "…_FILE variables are not supported (ignored). Write { file: PATH } in the configuration file",
+        zh: "不支持 …_FILE 形式的环境变量，已忽略；请在配置文件里写 { file: 路径 }"
     )
 
     package static func unknownVariable(suggestion: String?) -> ProblemText {

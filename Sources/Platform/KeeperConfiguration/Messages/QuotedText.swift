@@ -16,8 +16,20 @@ package enum QuotedText: Localizable {
         }
     }
 
-    /// Keeps Chinese characters, but replaces other non-ASCII ones, which may be invisible or look like ASCII.
+    /// Keeps Chinese characters, but spells out other non-ASCII ones, which may be invisible or look like ASCII.
     private static func legible(_ text: String) -> String {
-        text.unicodeScalars.map { $0.properties.isUnifiedIdeograph ? String($0) : String($0).printable() }.joined()
+        let characters = text.unicodeScalars.map { scalar in
+            let isLegible = (" "..."~").contains(scalar) || scalar.properties.isUnifiedIdeograph
+            return isLegible ? String(scalar) : "<\(scalar.codePoint)>"
+        }
+        return characters.joined()
+    }
+}
+
+extension Unicode.Scalar {
+    /// The code point in Unicode's notation, such as `U+00A0`.
+    var codePoint: String {
+        let digits = String(value, radix: 16, uppercase: true)
+        return "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
     }
 }

@@ -15,7 +15,7 @@ extension ConfigNode {
         do {
             file = try SmallFile(path: path, limit: maxBytes)
         } catch {
-            reject(found: .unreadableFile(reason: "\(error)"), allowed: .readableFile)
+            reject(error)
             return nil
         }
 
@@ -23,5 +23,26 @@ extension ConfigNode {
             warn(.publicSecretFile)
         }
         return file
+    }
+
+    /// Reads the text of the secret's file that this value names.
+    func secretFileText() -> String? {
+        guard let file = file(maxBytes: SmallFile.maxSecretBytes, isSecret: true) else { return nil }
+        do {
+            let text = try file.text()
+            hint(at: ForeignSyntax(inValue: text))
+            return text
+        } catch {
+            reject(error)
+            return nil
+        }
+    }
+
+    private func reject(_ failure: SmallFile.Failure) {
+        if case .system(let reason) = failure {
+            reject(found: .unreadableFile(reason: reason), allowed: .readableFile)
+        } else {
+            reject(.unreadableFile(reason: failure))
+        }
     }
 }

@@ -31,6 +31,12 @@ extension ConfigNode {
         reader.warnings.append(Problem(explanation, source: source, line: line, keyPath: keyPath))
     }
 
+    /// Points out syntax in this value that we do not interpret, if there is any.
+    func hint(at syntax: ForeignSyntax?) {
+        guard let syntax else { return }
+        reader.hints.append(Problem(syntax.explanation, source: source, line: line, keyPath: keyPath))
+    }
+
     /// Rejects this key if it has a value.
     ///
     /// The error explains that the key requires `setting`.

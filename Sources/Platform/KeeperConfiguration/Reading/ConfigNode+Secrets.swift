@@ -5,7 +5,6 @@ extension ConfigNode {
     /// A shorter secret could be brute-forced offline, for example from one message between two nodes.
     static let minSecretLength = Client.minKeyBytes
     private static let maxSecretLength = 512
-    private static let maxSecretFileBytes = 4096
     private static let secretSources = ["file", "env", "value"]
 
     /// Reads a secret.
@@ -63,10 +62,7 @@ extension ConfigNode {
 
     private static func problem(inSecret text: String, allowedLength: ClosedRange<Int>) -> Found? {
         guard text.utf8.allSatisfy(\.isVisible) else { return .unprintableSecret }
-
-        let isQuoted = ["\"", "'"].contains { text.hasPrefix($0) && text.hasSuffix($0) }
-        guard !isQuoted else { return .quotedSecret }
-
+        guard !text.isInQuotes else { return .quotedSecret }
         guard allowedLength.contains(text.utf8.count) else { return .secret(length: text.utf8.count) }
         return nil
     }
@@ -79,14 +75,24 @@ extension ConfigNode {
         let value = key(source)
         switch source {
         case "file":
-            return value.file(maxBytes: Self.maxSecretFileBytes, isSecret: true)?.text
+            return value.secretFileText()
         case "env":
-            guard let name = value.text(.variableName) else { return nil }
-            return lookUpVariable(name)?.trimmed
+            return textOfVariable(namedBy: value)
         default:
             warnIfPublic(value.written)
             return value.text(.anyText)
         }
+    }
+
+    private func textOfVariable(namedBy value: ConfigNode) -> String? {
+        guard let name = value.text(.variableName) else { return nil }
+
+        // `{ env: '${NAME}' }` is valid if that variable holds the name of another.
+        if value.written?.hasPrefix("$") == true, reader.environment[name] == nil {
+            reject(found: .referenceForSecret, allowed: .envMapping)
+            return nil
+        }
+        return lookUpVariable(name)?.trimmed
     }
 
     /// Returns which of `keys` this mapping has, and records an error unless there is exactly one.
@@ -94,7 +100,9 @@ extension ConfigNode {
         let givenKeys = isMapping ? keys.filter { key($0).hasValue } : []
         if givenKeys.count == 1 { return givenKeys[0] }
 
-        if written != nil {
+        if written?.hasPrefix("$") == true {
+            reject(found: .referenceForSecret, allowed: .envMapping)
+        } else if written != nil {
             // Plain text here is probably the secret itself, so hide it even if it is short.
             reject(found: .hiddenValue, allowed: .exactlyOne(of: keys))
         } else {

@@ -42,12 +42,16 @@ extension ConfigNode {
     func certificateFile() -> CertificateFile? {
         guard let file = file(maxBytes: CertificateLimits.maxFileBytes, isSecret: false) else { return nil }
 
-        let certificates = X509Certificate.all(inPEM: file.text)
-        guard !certificates.isEmpty else {
+        let text = file.pemText
+        let certificates = X509Certificate.all(inPEM: text)
+        if !certificates.isEmpty { return CertificateFile(path: file.path, certificates: certificates) }
+
+        if text.contains("-BEGIN CERTIFICATE-") {
+            reject(found: .malformedCertificate, allowed: .pemLines)
+        } else {
             reject(found: .fileWithoutCertificate, allowed: .pemCertificates)
-            return nil
         }
-        return CertificateFile(path: file.path, certificates: certificates)
+        return nil
     }
 
     private func identity() -> TLSIdentity? {
@@ -55,7 +59,7 @@ extension ConfigNode {
         let chainFile = key("certificate").required.certificateFile()
         let keyValue = key("key").required
         guard let keyFile = keyValue.file(maxBytes: CertificateLimits.maxFileBytes, isSecret: true) else { return nil }
-        guard let privateKey = PrivateKey(pem: keyFile.text) else {
+        guard let privateKey = PrivateKey(pem: keyFile.pemText) else {
             keyValue.reject(found: .fileWithoutPrivateKey, allowed: .pemPrivateKey)
             return nil
         }

@@ -12,6 +12,8 @@ extension ConfigNode {
             reject(allowed: .text(maxBytes: Self.maxTextBytes))
             return nil
         }
+        hint(at: ForeignSyntax(inFile: text))
+
         // Most values have no variable, and searching bytes is much faster than searching characters.
         guard text.utf8.contains(UInt8(ascii: "$")) else { return text }
 
@@ -32,7 +34,7 @@ extension ConfigNode {
                 reject(found: .unclosedVariable, allowed: .variableReference)
                 return nil
             }
-            guard let value = lookUpVariable(String(rest[..<closing])) else { return nil }
+            guard let value = valueToInsert(for: String(rest[..<closing])) else { return nil }
             rest = rest[closing...].dropFirst()
 
             let isInURL = result.contains("://")
@@ -45,6 +47,28 @@ extension ConfigNode {
             }
         }
         return result + rest
+    }
+
+    /// Returns what `${name}` stands for.
+    private func valueToInsert(for name: String) -> String? {
+        let hasOperator = name.contains { ":-?+= ".contains($0) }
+        if hasOperator, reader.environment[name] == nil {
+            reject(found: .variableWithDefault, allowed: .variableReference)
+            return nil
+        }
+        guard var value = lookUpVariable(name) else { return nil }
+
+        // A .env file from Windows leaves a carriage return, and `echo | base64` a line feed. Spaces stay, because they
+        // may belong to a password or a name.
+        while value.last?.isNewline == true {
+            value.removeLast()
+        }
+        if value.isEmpty {
+            reader.addHint(ForeignSyntax.empty.explanation, aboutVariable: name)
+        } else if value != value.trimmed {
+            reader.addHint(ForeignSyntax.padding.explanation, aboutVariable: name)
+        }
+        return value
     }
 
     /// Returns the value of a variable that the file refers to, and records an error if it is not set.

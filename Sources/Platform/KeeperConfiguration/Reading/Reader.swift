@@ -37,6 +37,8 @@ final class Reader {
 
     var errors: [Problem] = []
     var warnings: [Problem] = []
+    /// Warnings that may also explain an error, and so are shown even if there is one.
+    var hints: [Problem] = []
     /// Whether the file is world-readable and no warning has been issued for that yet.
     var needsPublicFileWarning = false
     /// The keys that were read in each kind of section, such as `apps[]`.
@@ -74,7 +76,7 @@ final class Reader {
         do {
             return try SmallFile(path: path, limit: maxFileBytes)
         } catch {
-            let problem = Problem(.unreadableConfiguration(reason: "\(error)"), source: path)
+            let problem = Problem(.unreadableFile(reason: error), source: path)
             throw ConfigurationError(problems: [problem])
         }
     }
@@ -82,8 +84,12 @@ final class Reader {
     /// Returns the root of the document, and stops parsing early once all sections in `only` have been seen.
     func parse(only sections: Set<String>? = nil) throws(ConfigurationError) -> ConfigNode {
         guard let file else { return ConfigNode(reader: self, source: "environment") }
-        do {
+        do throws(YAMLParser.Failure) {
             let document = try YAMLParser(bytes).document(until: sections)
+            // YAML reads the lines of a .env file as one string.
+            if let text = document.text, ForeignSyntax(inValue: text) == .assignment {
+                throw YAMLParser.Failure(line: document.line, found: .dotEnvFile, allowed: .yamlFile)
+            }
             return ConfigNode(reader: self, source: file, yaml: document, line: 1)
         } catch {
             errors.append(
@@ -98,16 +104,16 @@ final class Reader {
         guard errors.isEmpty else { throw makeError() }
     }
 
-    /// Collects and deduplicates the errors.
+    /// Collects and deduplicates the errors and the hints.
     ///
     /// File errors come first, in line order, followed by errors in environment variables.
     private func makeError() -> ConfigurationError {
         // If a line has a full-width colon or a similar character, its other errors are just consequences of that.
-        var problems = Lookalikes.problems(in: bytes, file: file ?? "")
+        var problems = Lookalikes.problems(in: SmallFile.lines(of: bytes), file: file ?? "")
         let explainedLines = Set(problems.map(\.line))
 
         // A section of the wrong type is rejected again for each key that is read from it.
-        problems += errors.withoutDuplicates.filter { !explainedLines.contains($0.line) }
+        problems += (errors + hints).withoutDuplicates.filter { !explainedLines.contains($0.line) }
 
         problems.sort { first, second in
             guard let firstLine = first.line else { return false }

@@ -1,3 +1,4 @@
+import Basics
 import KeeperCore
 
 /// Reads the configuration section by section.
@@ -54,10 +55,10 @@ extension Configuration {
 
         // This must come last, after every known key and variable has been read.
         root.rejectUnknownKeys()
-        reader.warnAboutUnknownVariables()
+        reader.hintAtIgnoredVariables()
 
         try reader.finish()
-        warnings = reader.warnings
+        warnings = reader.hints.withoutDuplicates + reader.warnings
     }
 
     /// Reads only the settings needed to find this node's lease, or returns nil for a single node.

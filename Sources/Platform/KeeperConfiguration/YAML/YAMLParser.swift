@@ -30,6 +30,7 @@ import CLibYAML
 
     /// The line on which the latest event starts.
     private var line = 1
+    private var latestScalar = ""
     private var eventCount = 0
 
     /// Creates a parser for UTF-8, or for UTF-16 with a byte order mark.
@@ -120,6 +121,7 @@ import CLibYAML
             let scalar = unsafe event.data.scalar
             let bytes = unsafe UnsafeBufferPointer(start: scalar.value, count: scalar.length)
             let text = unsafe String(decoding: bytes, as: UTF8.self)
+            latestScalar = text
             return unsafe .scalar(text, isPlain: scalar.style == YAML_PLAIN_SCALAR_STYLE)
         case YAML_SEQUENCE_START_EVENT:
             return .listStart
@@ -143,11 +145,20 @@ import CLibYAML
 
         let isEncodingError = unsafe state.error == YAML_READER_ERROR
         guard isEncodingError else {
-            return unsafe Failure(line: state.problem_mark.line + 1, found: .invalidYAML(reason: reason))
+            let errorLine = unsafe state.problem_mark.line + 1
+            return Failure(line: errorLine, found: .invalidYAML(reason: reason), allowed: advice(for: reason))
         }
 
         // For an encoding error, libyaml reports a byte offset instead of a line.
         let lineBreaks = unsafe input.prefix(state.problem_offset).count { $0 == UInt8(ascii: "\n") }
         return Failure(line: lineBreaks + 1, found: .invalidYAML(reason: reason), allowed: .utf8)
+    }
+
+    private func advice(for reason: String) -> Allowed {
+        if reason.hasSuffix("cannot start any token") { return .noReservedCharacter }
+
+        // In `{ id: ${NAME} }`, the value ends after the `$`, and the parser then stumbles over the brace.
+        let isAtReference = reason.hasPrefix("did not find expected ','") && latestScalar.hasSuffix("$")
+        return isAtReference ? .quotedReference : .oneDocument
     }
 }

@@ -1,6 +1,7 @@
 import Certificates
 import KeeperConfiguration
 import KeeperCore
+import Localization
 import RedisClient
 
 /// The certificates and keys loaded for one role, along with their paths.
@@ -88,9 +89,9 @@ enum LoadedCertificates: Equatable {
     private static func readText(_ file: CertificateFailure.File, at path: String) throws(CertificateFailure) -> String
     {
         do {
-            return try SmallFile(path: path, limit: CertificateLimits.maxFileBytes).text
+            return try SmallFile(path: path, limit: CertificateLimits.maxFileBytes).pemText
         } catch {
-            throw .unreadable(file, reason: Excerpt("\(error)"))
+            throw .unreadable(file, reason: Excerpt(error.text(in: .english)))
         }
     }
 }

@@ -1,6 +1,7 @@
 import Basics
 import FoundationEssentials
 import KeeperConfiguration
+import Localization
 
 /// Generates the files for a node that joins a cluster.
 ///
@@ -60,9 +61,11 @@ struct JoiningNodeSetup {
     private func readIfPresent(_ path: String) throws(CommandError) -> String? {
         guard FileManager.default.fileExists(atPath: path) else { return nil }
         do {
-            return try SmallFile(path: path, limit: Self.maxFileBytes).text
+            let file = try SmallFile(path: path, limit: Self.maxFileBytes)
+            let pem = file.pemText
+            return pem.contains("-----BEGIN") ? pem : try file.text()
         } catch {
-            throw CommandError(.configuration, CommandPhrase.cannotReadSecret(source: path, reason: "\(error)"))
+            throw CommandError(.configuration, CommandPhrase.cannotReadSecret(source: path, reason: error))
         }
     }
 
