@@ -13,10 +13,12 @@ import Testing
         var probes: [Int] = []
         for second in 0...3600 {
             let now = start + Double(second)
-            guard case .probe(let count) = breaker.allowance(at: now) else { continue }
+            guard case .probe = breaker.allowance(at: now) else { continue }
             probes.append(second)
-            breaker.recordProbe(count: count, at: now)
-            breaker.record(failure, at: now)
+            while case .probe(let kind) = breaker.allowance(at: now) {
+                breaker.recordProbe(kind, at: now)
+                breaker.record(failure, at: now)
+            }
         }
         return (breaker, probes)
     }
@@ -36,7 +38,9 @@ import Testing
         breaker.record(.noConnection, at: start)
 
         #expect(breaker.allowance(at: start) == .nothing)
-        #expect(breaker.allowance(at: start + 1) == .probe(count: 1))
+        #expect(breaker.allowance(at: start + 1) == .probe(.retries))
+        breaker.recordProbe(.retries, at: start + 1)
+        #expect(breaker.allowance(at: start + 1) == .nothing)
     }
 
     @Test(arguments: [DeliveryFailure.status(500), .broken, .timedOut, .unreadable])
@@ -45,7 +49,7 @@ import Testing
         breaker.record(failure, at: start + 3600)
 
         #expect(breaker.allowance(at: start + 3600) == .newEvents)
-        #expect(breaker.allowance(at: start + 3601) == .probe(count: 2))
+        #expect(breaker.allowance(at: start + 3601) == .probe(.retries))
     }
 
     @Test func `after a success, failures hold nothing back for 30 seconds`() {
@@ -62,7 +66,7 @@ import Testing
         breaker.record(.noConnection, at: start)
         breaker.retry(at: start)
 
-        #expect(breaker.allowance(at: start) == .probe(count: 1))
+        #expect(breaker.allowance(at: start) == .probe(.retries))
     }
 
     @Test func `an operator's retry releases every event of a subscriber that responds`() {
@@ -72,15 +76,17 @@ import Testing
         #expect(breaker.allowance(at: start + 3601) == .all)
     }
 
-    @Test func `a probe that finds only a rejected event due takes the next event when it comes due`() {
+    @Test func `a rejected probe is followed by the newest event, and then by no other retry`() {
         var breaker = outage(.status(500)).breaker
-        breaker.recordProbe(count: 1, at: start + 3700)
+        breaker.recordProbe(.retries, at: start + 3700)
         breaker.record(.status(500), at: start + 3700)
 
-        #expect(breaker.allowance(at: start + 3701) == .probe(count: 1))
+        #expect(breaker.allowance(at: start + 3701) == .probe(.newest))
+        breaker.recordProbe(.newest, at: start + 3701)
+        #expect(breaker.allowance(at: start + 3701) == .newEvents)
     }
 
     @Test func `setting the clock back does not prolong the wait`() {
-        #expect(outage(.noConnection).breaker.allowance(at: start) == .probe(count: 1))
+        #expect(outage(.noConnection).breaker.allowance(at: start) == .probe(.retries))
     }
 }

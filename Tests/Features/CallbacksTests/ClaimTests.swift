@@ -113,6 +113,20 @@ import Testing
     }
 
     @Test(arguments: sources)
+    func `the newest due event can be claimed from behind many others`(source: Lane.Source) async throws {
+        try await withQueue(in: source) { queue in
+            try await queue.add((1...200).map { event($0, at: .now - Double(1000 - $0)) })
+            try await queue.settle((1...198).map { .postponed(event($0).key, by: .seconds(-60)) })
+            try await queue.settle([
+                .postponed(event(199).key, by: .seconds(-1)), .postponed(event(200).key, by: .seconds(60)),
+            ])
+
+            #expect(try await queue.take(1, first: .newest) == [199])
+            #expect(try await queue.take(500, first: .newest).sorted() == Array(1...198))
+        }
+    }
+
+    @Test(arguments: sources)
     func `a claim expires unless it is renewed`(source: Lane.Source) async throws {
         try await withQueue(in: source) { queue in
             try await queue.add([event(1)])

@@ -8,12 +8,15 @@ import FoundationEssentials
 /// A subscriber is down if its last attempt failed, and none has succeeded for a while. If we could not connect, the
 /// event cannot be the cause, so all events wait. Any other failure may be about that one event. Then only the retries
 /// wait, and each new event still gets its first attempt.
+///
+/// A probe is the retry that has waited longest. If the subscriber is reachable, the newest event follows, because the
+/// events that it always rejects pile up at the old end of its queue.
 struct CircuitBreaker {
     /// The events that may be attempted.
     enum Allowance: Equatable {
         case all
-        /// This many events, retries first. Call `recordProbe` if there were any.
-        case probe(count: Int)
+        /// One event, preferably of this kind. Call `recordProbe` if there was any.
+        case probe(Claim.Kind)
         case newEvents
         case nothing
     }
@@ -22,11 +25,8 @@ struct CircuitBreaker {
         let start: Date
         let isUnreachable: Bool
         var lastProbe: Date
-        /// How many more events the last probe may take, because too few were due when it began.
-        var spareCount = 0
-
-        /// Two events if the first might be one that the subscriber always rejects.
-        var probeSize: Int { isUnreachable ? 1 : 2 }
+        /// Whether the last probe has yet to be followed by the newest event.
+        var wantsNewest = false
 
         func isProbeDue(at now: Date) -> Bool {
             hasPassed(StoredEvent.backoff(since: start, now: lastProbe), since: lastProbe, at: now)
@@ -41,21 +41,25 @@ struct CircuitBreaker {
     private var lastSuccess = Date.distantPast
     private var outage: Outage?
 
+    /// Whether the last attempt could not connect.
+    var isUnreachable: Bool { outage?.isUnreachable == true }
+
     func allowance(at now: Date) -> Allowance {
         guard let outage, Self.hasPassed(Self.gracePeriod, since: lastSuccess, at: now) else { return .all }
 
-        let count = outage.isProbeDue(at: now) ? outage.probeSize : outage.spareCount
-        if count > 0 { return .probe(count: count) }
+        if outage.isProbeDue(at: now) { return .probe(.retries) }
+        if outage.wantsNewest { return .probe(.newest) }
         return outage.isUnreachable ? .nothing : .newEvents
     }
 
-    mutating func recordProbe(count: Int, at now: Date) {
+    mutating func recordProbe(_ kind: Claim.Kind, at now: Date) {
         guard var outage else { return }
-        if outage.isProbeDue(at: now) {
+        if kind == .newest {
+            outage.wantsNewest = false
+        } else {
             outage.lastProbe = now
-            outage.spareCount = outage.probeSize
+            outage.wantsNewest = !outage.isUnreachable
         }
-        outage.spareCount -= count
         self.outage = outage
     }
 
@@ -90,7 +94,7 @@ extension Claim {
     func restricted(to allowance: CircuitBreaker.Allowance) -> Claim {
         switch allowance {
         case .all: self
-        case .probe(let count): Claim(limit: min(limit, count), duration: duration, first: .retries)
+        case .probe(let kind): Claim(limit: min(limit, 1), duration: duration, first: kind)
         case .newEvents: Claim(limit: limit, duration: duration, first: .new, isExclusive: true)
         case .nothing: Claim(limit: 0)
         }

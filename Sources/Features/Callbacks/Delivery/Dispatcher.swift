@@ -33,6 +33,27 @@ final class Dispatcher: Sendable {
             case .nothing: false
             }
         }
+
+        /// The subscribers whose lanes should start, beginning with the one that has waited longest.
+        func idleLanesWithWork(among ids: [Subscriber.ID], in source: Lane.Source) -> [Subscriber.ID] {
+            let ready = ids.filter { !runningLanes.contains($0) && hasWork(for: $0, in: source) }
+            let waits = ready.map { (id: $0, since: idleLanes[$0]?.lastClaim ?? .distantPast) }
+            return waits.sorted { $0.since < $1.since }.map(\.id)
+        }
+    }
+
+    /// The push subscribers that had work in one source, and what that was derived from.
+    ///
+    /// Pull subscribers and those that are down can stay due for days, so most polls only look at this list.
+    private struct Shortlist {
+        /// How late a subscriber that is down may get its probe.
+        static let maxAge = Duration.seconds(1)
+
+        var due = DueQueues()
+        var directory: Directory
+        var pushed: [Subscriber.ID] = []
+        var withWork: [Subscriber.ID] = []
+        var expiry = ContinuousClock.now
     }
 
     private enum Step {
@@ -46,9 +67,7 @@ final class Dispatcher: Sendable {
     private let directory: CurrentDirectory
     private let keyring: Keyring
     private let sender: PushSender
-    /// One reserved request for each responsive subscriber, so that hanging subscribers cannot starve it.
-    private let reservedSlots: Slots
-    private let sharedSlots: Slots
+    private let slots: DeliverySlots
     private let state = Mutex(State())
 
     /// Creates a dispatcher that has at most `maxRequests` deliveries in flight.
@@ -65,8 +84,7 @@ final class Dispatcher: Sendable {
         self.directory = directory
         self.keyring = keyring
         self.sender = sender
-        reservedSlots = Slots(total: maxRequests / 2, perHolder: 1)
-        sharedSlots = Slots(total: maxRequests / 2, perHolder: .max)
+        slots = DeliverySlots(total: maxRequests)
     }
 
     /// Whether the subscriber had due events at the last poll.
@@ -81,23 +99,13 @@ final class Dispatcher: Sendable {
     /// - Parameter isPolling: Returns false while this node does not need to poll this source.
     func run(_ source: Lane.Source, isPolling: () -> Bool, duty: @escaping @Sendable () -> DeliveryDuty) async {
         await withDiscardingTaskGroup { group in
-            // Pull subscribers can stay due for days, so filter them out only after a change.
-            var pushed = (due: DueQueues(), directory: directory.value, ids: Set<Subscriber.ID>())
+            var shortlist = Shortlist(directory: directory.value)
             while await Task.pause(for: Lane.pollPeriod) {
                 let due = isPolling() ? await poll(source) : DueQueues()
                 state.withLock { $0.due[source] = due }
-                let current = directory.value
-                if current !== pushed.directory {
-                    forgetOutages(ofSubscribersChangedFrom: pushed.directory, to: current)
-                }
-                if due != pushed.due || current !== pushed.directory {
-                    pushed.ids = due.all.filter { current.subscriber($0)?.client == nil }
-                }
-                // Keep even an equal set, because comparing a set with a copy of itself takes no time.
-                pushed.due = due
-                pushed.directory = current
+                update(&shortlist, with: due, in: source)
 
-                for id in state.withLock({ state in pushed.ids.filter { state.hasWork(for: $0, in: source) } }) {
+                for id in state.withLock({ $0.idleLanesWithWork(among: shortlist.withWork, in: source) }) {
                     guard source == .disk || duty().includes(id) else { continue }
                     guard canDeliver(to: id) else {
                         // Another node's configuration may have this subscriber, or allow its address.
@@ -150,6 +158,25 @@ final class Dispatcher: Sendable {
         return reply.due
     }
 
+    private func update(_ shortlist: inout Shortlist, with due: DueQueues, in source: Lane.Source) {
+        let current = directory.value
+        if current !== shortlist.directory {
+            forgetOutages(ofSubscribersChangedFrom: shortlist.directory, to: current)
+        }
+        let hasChanged = due != shortlist.due || current !== shortlist.directory
+        if hasChanged {
+            shortlist.pushed = due.all.filter { current.subscriber($0)?.client == nil }
+        }
+        if hasChanged || .now >= shortlist.expiry {
+            let pushed = shortlist.pushed
+            shortlist.withWork = state.withLock { state in pushed.filter { state.hasWork(for: $0, in: source) } }
+            shortlist.expiry = .now + Shortlist.maxAge
+        }
+        // Keep even an equal set, because comparing a set with a copy of itself takes no time.
+        shortlist.due = due
+        shortlist.directory = current
+    }
+
     private func forgetOutages(ofSubscribersChangedFrom old: Directory, to new: Directory) {
         state.withLock { state in
             state.breakers = state.breakers.filter { id, _ in old.subscriber(id) == new.subscriber(id) }
@@ -167,12 +194,14 @@ final class Dispatcher: Sendable {
         var lane = state.withLock { $0.idleLanes.removeValue(forKey: id) } ?? Lane()
         // One slot for each event that is claimed but not finished.
         var slots: [Slots.Slot] = []
+        var isStarting = true
         var isTicking = false
 
         await withTaskGroup(of: Step.self) { group in
             defer { group.cancelAll() }
             while !Task.isCancelled {
-                slots += await fill(&lane, of: id, isOnDuty: isOnDuty())
+                slots += await fill(&lane, of: id, isStarting: isStarting, isOnDuty: isOnDuty())
+                isStarting = false
                 while !isStopping, let event = lane.next(at: .now) {
                     group.addTask { .finished(event, await self.deliver(event)) }
                 }
@@ -210,35 +239,28 @@ final class Dispatcher: Sendable {
     }
 
     /// Claims as many events as the lane, the breaker and the slots allow, and returns a slot for each.
-    private func fill(_ lane: inout Lane, of id: Subscriber.ID, isOnDuty: Bool) async -> [Slots.Slot] {
+    private func fill(_ lane: inout Lane, of id: Subscriber.ID, isStarting: Bool, isOnDuty: Bool) async -> [Slots.Slot]
+    {
         guard !isStopping, canDeliver(to: id) else { return [] }
         let turn = lane.nextTurn
         let (allowance, sources) = state.withLock { state in
-            (state.allowance(for: id), turn.sources.filter { state.hasWork(for: id, in: $0) })
+            // Any event will do to test a connection, and claiming one in Redis writes nothing to the disk.
+            let order = state.breakers[id]?.isUnreachable == true ? [.redis, .disk] : turn.sources
+            return (state.allowance(for: id), order.filter { state.hasWork(for: id, in: $0) })
         }
         guard let source = sources.first(where: { $0 == .disk || isOnDuty }) else { return [] }
 
         var claim = Claim(limit: lane.availableSlots(at: .now), first: turn.first).restricted(to: allowance)
-        let slots = takeSlots(claim.limit, for: id, isHanging: lane.isHanging)
+        let slots = self.slots.take(claim.limit, for: id, isStarting: isStarting, isHanging: lane.isHanging, at: .now)
         guard !slots.isEmpty else { return [] }
         claim.limit = slots.count
 
         let events = await self.claim(claim, from: id, in: source)
-        if case .probe = allowance, !events.isEmpty {
-            state.withLock { $0.breakers[id]?.recordProbe(count: events.count, at: .now) }
+        if case .probe(let kind) = allowance, !events.isEmpty {
+            state.withLock { $0.breakers[id]?.recordProbe(kind, at: .now) }
         }
         lane.add(events, at: .now)
         return Array(slots.prefix(events.count))
-    }
-
-    private func takeSlots(_ count: Int, for id: Subscriber.ID, isHanging: Bool) -> [Slots.Slot] {
-        var slots: [Slots.Slot] = []
-        while slots.count < count {
-            let reserved = isHanging ? nil : reservedSlots.take(for: id.queueName)
-            guard let slot = reserved ?? sharedSlots.take(for: id.queueName) else { break }
-            slots.append(slot)
-        }
-        return slots
     }
 
     private func claim(_ claim: Claim, from id: Subscriber.ID, in source: Lane.Source) async -> [StoredEvent] {

@@ -21,7 +21,7 @@ struct Lane {
     ]
 
     private var window = SendWindow<StoredEvent>()
-    private var nextPoll = Date.distantPast
+    private(set) var lastClaim = Date.distantPast
     private var turn = 0
     private var failureCount = 0
     /// The second that `failureCount` applies to.
@@ -39,13 +39,13 @@ struct Lane {
     func availableSlots(at now: Date) -> Int {
         let isBackingOff = failureCount >= Self.maxFailuresPerSecond && now.unixSeconds == failureSecond
         // A claim costs the store about the same for one event as for eight.
-        let shouldClaim = window.availableSlots >= window.size / 2 || now >= nextPoll
+        let shouldClaim = window.availableSlots >= window.size / 2 || now >= lastClaim + Self.pollPeriod.inSeconds
         return shouldClaim && !isBackingOff ? window.availableSlots : 0
     }
 
     /// Adds the events that a claim returned.
     mutating func add(_ events: [StoredEvent], at now: Date) {
-        nextPoll = now + Self.pollPeriod.inSeconds
+        lastClaim = now
         if !events.isEmpty {
             turn = (turn + 1) % Self.turns.count
         }

@@ -91,6 +91,8 @@ final class Inbox: Sendable {
     let maxBytes: Int
     private let database: NodeDatabase
     private let lastTimetable = Mutex<Timetable?>(nil)
+    /// SQLite's count of changed rows, copied here so that a poll need not wake the database's thread.
+    private let changeCount = Atomic(0)
 
     /// The file is opened or created by the first command.
     init(folder: String, maxBytes: Int) {
@@ -111,6 +113,16 @@ final class Inbox: Sendable {
 
     private static func time(in duration: Duration) -> Int { now + Int(duration.milliseconds) }
 
+    private func write<Value: Sendable>(
+        _ kind: NodeDatabase.Write,
+        _ body: @escaping @Sendable (Database) throws -> Value
+    ) async throws(StoreError) -> Value {
+        try await database.write(kind) { db in
+            defer { self.changeCount.store(db.totalChangesCount, ordering: .relaxed) }
+            return try body(db)
+        }
+    }
+
     // MARK: Adding
 
     /// Syncs up to a hundred arrivals to disk.
@@ -118,7 +130,7 @@ final class Inbox: Sendable {
     /// Pass `isOffered` for an arrival that is about to be offered. Otherwise the replier's row is claimed as it is
     /// inserted.
     func add(_ arrivals: [(arrival: Arrival, isOffered: Bool)]) async throws(StoreError) -> [Addition] {
-        try await database.write(.durableAddition) { db in
+        try await write(.durableAddition) { db in
             try Self.checkCounts(in: db)
             let additions = try arrivals.map { try Self.add($0.arrival, isOffered: $0.isOffered, to: db) }
             try db.run("DELETE FROM note WHERE position <= (SELECT max(position) FROM note) - ?", Self.maxNotes)
@@ -135,7 +147,7 @@ final class Inbox: Sendable {
         if needsHeadroom {
             try await database.checkHeadroom()
         }
-        try await database.write(.durableAddition) { try $0.execute(sql: "PRAGMA user_version = 1") }
+        try await write(.durableAddition) { try $0.execute(sql: "PRAGMA user_version = 1") }
     }
 
     private static func add(_ arrival: Arrival, isOffered: Bool, to db: Database) throws -> Addition {
@@ -262,45 +274,49 @@ final class Inbox: Sendable {
     }
 
     private func timetable() async throws(StoreError) -> Timetable {
-        if let last = lastTimetable.withLock({ $0 }), try await database.read({ last.isCurrent(in: $0, at: Self.now) })
-        {
-            return last
-        }
-        let timetable = Timetable(try await database.read { try Timetable.Reading(from: $0, at: Self.now) })
+        let count = changeCount.load(ordering: .relaxed)
+        if let last = lastTimetable.withLock({ $0 }), last.isCurrent(changeCount: count, at: Self.now) { return last }
+
+        let reading = try await database.read { try Timetable.Reading(from: $0, at: Self.now) }
+        let timetable = Timetable(reading, changeCount: count)
         lastTimetable.withLock { $0 = timetable }
         return timetable
     }
 
     /// Claims due rows that are not offered.
     func claim(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
-        try await database.write(.removal) { db in
-            let sql = """
-                SELECT * FROM event WHERE isOffered = 0 AND queue = ? AND due BETWEEN ? AND ?
-                ORDER BY due, position
-                """
-            let select = try db.cachedStatement(sql: sql)
-            // A negative time is damage. Treat such an event as new, or it would never be claimed.
-            let new = (from: Int.min, to: 0)
-            let retries = (from: 1, to: Self.now)
+        try await write(.removal) { db in
             var events: [StoredEvent] = []
             var byteCount = 0
-            let kinds = claim.first == .new ? [new, retries] : [retries, new]
-            for due in kinds.prefix(claim.isExclusive ? 1 : 2) {
-                let rows = try Row.fetchCursor(
-                    select,
-                    arguments: [subscriber.queueName, due.from, due.to]
-                )
+            for kind in claim.kinds {
+                let earlierCount = events.count
+                let rows = try Self.dueRows(kind, of: subscriber, in: db)
                 while events.count < claim.limit, byteCount < Claim.maxBytes, let row = try rows.next() {
                     let event = try StoredEvent(row, of: subscriber)
                     events.append(event)
                     byteCount += event.encryptedMessage.utf8.count
                 }
-            }
-            for event in events {
-                try Self.apply(.settle(.postponed(event.key, by: claim.duration)), to: db)
+                for event in events[earlierCount...] {
+                    try Self.apply(.settle(.postponed(event.key, by: claim.duration)), to: db)
+                }
             }
             return events
         }
+    }
+
+    private static func dueRows(_ kind: Claim.Kind, of subscriber: Subscriber.ID, in db: Database) throws -> RowCursor {
+        let due = "WHERE isOffered = 0 AND queue = ? AND due BETWEEN ? AND ?"
+        let byDue = "SELECT * FROM event \(due) ORDER BY due, position"
+        let byAge = "SELECT * FROM event INDEXED BY eventByAge \(due) ORDER BY receivedAt DESC"
+        // A negative time is damage. Treat such an event as new, or it would never be claimed.
+        let query =
+            switch kind {
+            case .new: (sql: byDue, from: Int.min, to: 0)
+            case .retries: (sql: byDue, from: 1, to: now)
+            case .newest: (sql: byAge, from: Int.min, to: now)
+            }
+        let select = try db.cachedStatement(sql: query.sql)
+        return try Row.fetchCursor(select, arguments: [subscriber.queueName, query.from, query.to])
     }
 
     /// Returns the positions of the offered rows to check in a round, for `offeredKeys`.
@@ -340,7 +356,7 @@ final class Inbox: Sendable {
     /// Applies the changes in order, skipping any that refer to missing rows.
     func apply(_ changes: [Change]) async throws(StoreError) {
         guard !changes.isEmpty else { return }
-        try await database.write(.removal) { db in
+        try await write(.removal) { db in
             for change in changes {
                 try Self.apply(change, to: db)
             }
@@ -373,7 +389,7 @@ final class Inbox: Sendable {
     ///
     /// Rows that are due within `Claim.nodeDuration` are skipped, because they may be in flight.
     func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
-        try await database.write(.removal) {
+        try await write(.removal) {
             try Self.makeDue(subscriber.queueName, ifDueAfter: Claim.nodeDuration, in: $0)
         }
     }
@@ -389,7 +405,7 @@ final class Inbox: Sendable {
         // Delete in batches. A single large transaction would block pushes for seconds.
         for removedCount in stride(from: 0, to: heldCount, by: Self.maxRemovals) {
             let limit = min(heldCount - removedCount, Self.maxRemovals)
-            try await database.write(.removal) {
+            try await write(.removal) {
                 try Self.removeOldest(limit, from: queue, receivedBefore: .max, in: $0)
             }
         }
@@ -403,7 +419,7 @@ final class Inbox: Sendable {
             guard !Task.isCancelled else { throw .closed }
             position = try await reencryptRows(after: start, with: keyring)
         }
-        try await database.write(.removal) { db in
+        try await write(.removal) { db in
             for old in try String.fetchAll(db, sql: "SELECT text FROM note") {
                 guard let new = keyring.reencrypted(base64: old, context: Keyring.noteContext) else { continue }
                 try db.run("UPDATE note SET text = ? WHERE text = ?", new, old)
@@ -418,7 +434,7 @@ final class Inbox: Sendable {
 
     /// Returns the position to pass to the next call, or nil if there are no more rows.
     private func reencryptRows(after position: Int, with keyring: Keyring) async throws(StoreError) -> Int? {
-        try await database.write(.removal) { db in
+        try await write(.removal) { db in
             let sql = "SELECT * FROM event WHERE position > ? ORDER BY position LIMIT 100"
             let rows = try Row.fetchAll(db, sql: sql, arguments: [position])
             for row in rows {
@@ -435,7 +451,7 @@ final class Inbox: Sendable {
 
     /// Drops up to a few thousand events that have expired by `now`, and counts them as lost.
     func expire(at now: Date) async throws(StoreError) {
-        try await database.write(.removal) { db in
+        try await write(.removal) { db in
             try Self.checkCounts(in: db)
             let cutoff = (now - StoredEvent.maxAge.inSeconds).unixMilliseconds
             let roomCutoff = (now - WaitingRoom.maxAge.inSeconds).unixMilliseconds
@@ -461,7 +477,7 @@ final class Inbox: Sendable {
 
     /// Gives the file a new `Summary.id`.
     func renewID() async throws(StoreError) {
-        try await database.write(.removal) { try $0.run("UPDATE identity SET id = lower(hex(randomblob(8)))") }
+        try await write(.removal) { try $0.run("UPDATE identity SET id = lower(hex(randomblob(8)))") }
     }
 
     func summary() async throws(StoreError) -> Summary {

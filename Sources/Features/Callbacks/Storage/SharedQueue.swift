@@ -201,10 +201,8 @@ package final class SharedQueue: Sendable {
     ///
     /// Any surplus in the reply is ignored, and becomes due again when its claim expires.
     func claim(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
-        let arguments = [
-            subscriber.queueName, "\(claim.duration.milliseconds)", "\(claim.limit)", claim.first.rawValue,
-            claim.isExclusive ? "1" : "2",
-        ]
+        var arguments = [subscriber.queueName, "\(claim.duration.milliseconds)", "\(claim.limit)"]
+        arguments += claim.kinds.map(\.rawValue)
         return try await run("claim", arguments).elements.prefix(claim.limit).map { row in
             let receivedAt = Date(unixMilliseconds: row[1].number)
             return StoredEvent(

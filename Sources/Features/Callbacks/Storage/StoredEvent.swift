@@ -69,6 +69,8 @@ struct Claim {
         case new
         /// Events that have failed, or whose claim has expired.
         case retries
+        /// The due events that were received last, whether or not they have failed.
+        case newest
     }
 
     /// Nodes renew their claims every second, so this can be short enough to recover quickly from a crash.
@@ -79,12 +81,16 @@ struct Claim {
 
     var limit: Int
     var duration = nodeDuration
-    /// The kind to take first: new events in arrival order, or retries by due time.
-    ///
-    /// Any remaining capacity goes to the other kind.
+    /// The kind to take first: new events in arrival order, retries by due time, or the newest first.
     var first = Kind.new
     /// Whether to take only the `first` kind.
     var isExclusive = false
+
+    /// The kinds to take, in order, for as long as there is capacity.
+    var kinds: [Kind] {
+        if isExclusive { return [first] }
+        return first == .retries ? [.retries, .new] : [first, .retries]
+    }
 }
 
 /// The subscribers that have events to claim.

@@ -10,14 +10,12 @@ struct Timetable {
     /// The unparsed rows, so that pushes do not wait for the database while the names are parsed.
     struct Reading {
         fileprivate let time: Int
-        fileprivate let changeCount: Int
         /// The earliest due time of each queue that has rows that are not offered.
         fileprivate let queues: [(name: String, due: Int)]
         fileprivate let lastOffer: Int?
 
         init(from db: Database, at now: Int) throws {
             time = now
-            changeCount = db.totalChangesCount
 
             let earliest = """
                 SELECT name, (SELECT min(due) FROM event WHERE isOffered = 0 AND queue = name) AS earliest
@@ -43,9 +41,10 @@ struct Timetable {
     private let changeCount: Int
     private let validity: Range<Int>
 
-    init(_ reading: Reading) {
+    /// - Parameter changeCount: The inbox's count of changes before the reading began.
+    init(_ reading: Reading, changeCount: Int) {
         lastOffer = reading.lastOffer
-        changeCount = reading.changeCount
+        self.changeCount = changeCount
         let laterTimes = reading.queues.map(\.due).filter { $0 > reading.time }
         validity = reading.time..<laterTimes.reduce(reading.time + Int(Self.maxAge.milliseconds), min)
 
@@ -60,7 +59,7 @@ struct Timetable {
     }
 
     /// Whether nothing has been written, and no other queue has come due.
-    func isCurrent(in db: Database, at now: Int) -> Bool {
-        db.totalChangesCount == changeCount && validity.contains(now)
+    func isCurrent(changeCount: Int, at now: Int) -> Bool {
+        changeCount == self.changeCount && validity.contains(now)
     }
 }

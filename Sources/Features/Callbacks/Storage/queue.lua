@@ -29,7 +29,7 @@ local RECEIPT_BYTES, EVENT_OVERHEAD, QUEUE_OVERHEAD, ALLOCATOR_FACTOR = 144, 512
 
 local MAX_CLAIM_BYTES, MAX_TEXT_BYTES = 1024 * 1024, 512 * 1024
 local MAX_CHANGES = 5000 -- Per script, because a long script would block lease renewals.
-local MAX_REPORTED_QUEUES, MAX_NOTES = 500, 100
+local MAX_REPORTED_QUEUES, MAX_NOTES, MAX_NEWEST = 500, 100, 100
 
 -- The member of `sizesKey` that holds the total. It lives in the same key so that it cannot be evicted separately.
 local TOTAL = '*'
@@ -291,13 +291,27 @@ function scripts.due(knownDigest)
   return { lastRetry, digest, new, retries }
 end
 
-function scripts.claim(name, duration, limit, first, kindCount)
+-- Returns up to `count` due events of a `Claim.Kind`.
+local function dueEvents(queue, kind, count)
+  if kind == 'new' then
+    return redis.call('ZRANGEBYSCORE', queue.due, '-inf', digits(MAX_POSITION), 'LIMIT', 0, count)
+  elseif kind == 'retries' then
+    return redis.call('ZRANGEBYSCORE', queue.due, digits(MAX_POSITION + 1), digits(now), 'LIMIT', 0, count)
+  end
+  local ids = {}
+  for _, id in ipairs(redis.call('ZREVRANGEBYSCORE', queue.ids, '+inf', '-inf', 'LIMIT', 0, MAX_NEWEST)) do
+    if #ids == count then break end
+    local due = score(queue.due, id)
+    if due and due <= now then table.insert(ids, id) end
+  end
+  return ids
+end
+
+function scripts.claim(name, duration, limit)
   local queue = openQueue(name)
-  local new, retries = { '-inf', digits(MAX_POSITION) }, { digits(MAX_POSITION + 1), digits(now) }
-  local ranges = first == 'retries' and { retries, new } or { new, retries }
   local events, bytes = {}, 0
-  for _, range in ipairs({ unpack(ranges, 1, tonumber(kindCount)) }) do
-    for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue.due, range[1], range[2], 'LIMIT', 0, limit - #events)) do
+  for kind in groups(3, 1) do
+    for _, id in ipairs(dueEvents(queue, kind, limit - #events)) do
       if bytes >= MAX_CLAIM_BYTES then return events end
       local length = redis.call('HSTRLEN', queue.texts, id)
       if #id ~= 32 or length == 0 or length > MAX_TEXT_BYTES then -- Not written by a node.

@@ -265,6 +265,23 @@ private let hello = SimulatedPusher.text("confidential")
     }
 
     @Test(arguments: [false, true])
+    func `an event that has failed once does not wait behind many rejected ones`(isSingleNode: Bool) async throws {
+        let attempts = Atomic(0)
+        let acceptsOnlyRetriedHello: SimulatedSubscriber.Behavior = { message in
+            let isAccepted = message == hello && attempts.add(1, ordering: .relaxed).newValue > 1
+            return isAccepted ? .success : .status(500)
+        }
+        try await CallbackFixture.with(behavior: acceptsOnlyRetriedHello) {
+            $0.isSingleNode = isSingleNode
+        } _: { fixture in
+            _ = try await fixture.pushMany(200)
+            try await fixture.push(hello)
+
+            try await fixture.waitForDeliveries(1)
+        }
+    }
+
+    @Test(arguments: [false, true])
     func `a subscriber that is down gets probes, and its backlog when it returns`(isSingleNode: Bool) async throws {
         let attempts = Atomic(0)
         let isDown: SimulatedSubscriber.Behavior = { _ in
