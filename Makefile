@@ -29,7 +29,7 @@ commands: ## Regenerate the command reference from the program's help
 fuzz: ## Fuzz each parser of outside input for a minute
 	deploy/dev/fuzz.sh
 
-bench: ## Measure CPU, instructions, latency, takeovers, pushes and memory; needs a quiet machine
+bench: ## Measure speed, takeovers, backlogs, writes and memory; needs a quiet machine
 	deploy/dev/install.sh wrk valgrind nginx libnginx-mod-http-echo python3-cryptography
 	deploy/dev/benchmark/run.py $(OPTIONS)
 

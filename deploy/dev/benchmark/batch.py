@@ -46,7 +46,7 @@ def send(server, requests, expected, per_second=None):
     try:
         asyncio.run(run_all())
     except (asyncio.TimeoutError, asyncio.IncompleteReadError) as error:
-        raise Failure(f"no response from {server.process.args[0]}: {error!r}") from error
+        raise Failure(f"no response from {server.process.args[0]}: {error!r}. {server.log_tail}") from error
     return Result(len(requests) / (time.perf_counter() - start), latencies)
 
 

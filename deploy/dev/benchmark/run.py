@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Measures wxkeeper's CPU, instructions, latency, takeovers, pushes, backlogs and memory, and prints a report.
+"""Measures wxkeeper's CPU, instructions, latency, takeovers, pushes, backlogs, writes, scale and memory.
 
 It exits with 1 on a wrong response. See docs/internals/performance.md.
 """
@@ -11,6 +11,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import chart
@@ -18,15 +19,17 @@ import instructions
 import memory
 import pushes
 import report
+import scale
 import speed
 import takeovers
 import waiting
+import writes
 from servers import Failure
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 PAGE = REPOSITORY / "docs/internals/performance.md"
 OUTPUT = REPOSITORY / ".build/benchmark"
-PARTS = ["cpu", "instructions", "latency", "takeovers", "pushes", "waiting", "memory"]
+PARTS = ["cpu", "instructions", "latency", "takeovers", "pushes", "waiting", "writes", "scale", "memory"]
 
 
 def main():
@@ -42,8 +45,9 @@ def main():
     print(report.describe_run(), flush=True)
     tables = {}
     for part in options.only:
+        start = time.monotonic()
         tables[part] = measure(part, programs, options)
-        print("\n" + tables[part].markdown(), flush=True)
+        print(f"\n{tables[part].markdown()}\n\n{part} took {time.monotonic() - start:.0f} s.", flush=True)
 
     if options.only == PARTS:
         save(tables)
@@ -109,6 +113,10 @@ def measure(part, programs, options):
             return pushes.measure(programs, options.seconds)
         case "waiting":
             return waiting.measure(programs)
+        case "writes":
+            return writes.measure(programs)
+        case "scale":
+            return scale.measure(programs)
         case "memory":
             return memory.measure(programs)
 

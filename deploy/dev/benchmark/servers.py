@@ -14,10 +14,11 @@ from pathlib import Path
 APPID = "wx0123456789abcdef"
 READER_KEY = secrets.token_hex(24)
 CALLER_KEY = secrets.token_hex(24)
+ADMIN_KEY = secrets.token_hex(24)
 # Every token starts with this. With 32 more digits, it is as long as WeChat's.
 TOKEN_PREFIX = secrets.token_hex(52)
 CALL_RESPONSE = '{"errcode":0,"errmsg":"ok"}'
-START_TIMEOUT_SECONDS = 120
+START_TIMEOUT_SECONDS = 300
 
 NGINX = """
 load_module /usr/lib/nginx/modules/ngx_http_echo_module.so;
@@ -42,9 +43,22 @@ http {
 }
 """
 
-WECHAT_DELAYS = "split_clients $request_id $delay { 20% 0.05; 20% 0.073; 20% 0.101; 20% 0.127; * 0.15; }"
+# Like WeChat's, an app's stable token stays the same, and its lifetime counts down. Otherwise a node would store a new
+# token after every check. nginx cannot subtract, so it gets a table with the lifetime for each second.
+WECHAT_SETTINGS = """
+split_clients $request_id $delay { 20%% 0.05; 20%% 0.073; 20%% 0.101; 20%% 0.127; * 0.15; }
+map_hash_max_size 65536;
+map_hash_bucket_size 128;
+map $request_body $app_digits { ~wx([0-9a-f]+) $1; }
+map $msec $second { ~^([0-9]+) $1; }
+map $second $lifetime { %s }
+"""
 WECHAT_LOCATIONS = """
-location = /cgi-bin/stable_token { return 200 '{"access_token":"%(prefix)s$request_id","expires_in":7200}'; }
+location = /cgi-bin/stable_token {
+    echo_read_request_body;
+    echo '{"access_token":"%(prefix)s$app_digits$app_digits","expires_in":$lifetime}';
+}
+location = /cgi-bin/gettoken { return 200 '{"errcode":0,"access_token":"%(prefix)s$request_id","expires_in":7200}'; }
 location = /cgi-bin/message/template/send { echo_read_request_body; echo_sleep $delay; echo '%(response)s'; }
 location / { return 200 '%(response)s'; }
 """ % {"prefix": TOKEN_PREFIX, "response": CALL_RESPONSE}
@@ -54,7 +68,7 @@ class Failure(Exception):
     """A wrong response, or a server that did not start."""
 
 
-@dataclass
+@dataclass(frozen=True)
 class Server:
     process: subprocess.Popen
     port: int
@@ -70,17 +84,27 @@ class Server:
             connection.request("GET", target)
             return connection.getresponse().read().decode()
 
+    @property
+    def log_tail(self):
+        return f"Its log ends with:\n{self.log.read_text()[-2000:]}"
+
     def is_listening(self):
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", self.port)) == 0
+
+    def keeps_connections_open(self):
+        """A node with many apps notices only after a moment that it is ready. Until then, it has no keep-alive."""
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=10)) as connection:
+            connection.request("GET", "/livez")
+            return not connection.getresponse().will_close
 
     def wait_until(self, condition):
         deadline = time.monotonic() + START_TIMEOUT_SECONDS
         while not condition():
             has_exited = self.process.poll() is not None
             if has_exited or time.monotonic() > deadline:
-                raise Failure(f"{self.url} did not become ready. Its log ends with:\n{self.log.read_text()[-2000:]}")
-            time.sleep(0.2)
+                raise Failure(f"{self.url} did not become ready. {self.log_tail}")
+            time.sleep(0.02)
 
 
 class Sandbox(contextlib.ExitStack):
@@ -91,25 +115,37 @@ class Sandbox(contextlib.ExitStack):
         # /tmp may be in memory, where syncing a push would cost nothing.
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(dir="/var/tmp")))
 
-    def start_node(self, program, wechat, apps, cluster=None, cpu=None, under=()):
+    def start_node(self, program, wechat, apps, cluster=None, cpu=None, under=(), **options):
         """Returns once the node has a token for each app. `under` is a command that runs it, such as valgrind."""
+        node = self.serve(program, self.configure_node(wechat, apps, cluster, **options), len(apps), cpu, under)
+        node.wait_until(node.keeps_connections_open)
+        return node
+
+    def configure_node(self, wechat, apps, cluster=None, clients=(), checks_tokens=True):
+        """Returns the configuration file, which is named after the node's port."""
         port = free_port()
         configuration = {
             "node": {"id": f"node-{port}", "listen": f"127.0.0.1:{port}", "state": f"state-{port}"},
-            "wechat": {"base-url": wechat.url},
+            "wechat": {"base-url": wechat.url, "wecom-url": wechat.url},
             "apps": apps,
             "clients": [
                 {"id": "reader", "key": {"value": READER_KEY}, "apps": "all", "can": ["read", "listen"]},
                 {"id": "caller", "key": {"value": CALLER_KEY}, "apps": "all", "can": ["call"]},
+                {"id": "admin", "key": {"value": ADMIN_KEY}, "apps": "all", "can": ["admin"]},
+                *clients,
             ],
         }
         if cluster:
             configuration["cluster"] = cluster
+        if not checks_tokens:
+            configuration["wechat"]["watch"] = "0s"
         file = self.folder / f"{port}.yaml"
         file.write_text(json.dumps(configuration, indent=1))
+        return file
 
-        node = self._start([*under, program, "serve", "--config", file], port, cpu)
-        node.wait_until(lambda: f'"healthy":{len(apps)}' in node.get("/health"))
+    def serve(self, program, file, app_count, cpu=None, under=()):
+        node = self._start([*under, program, "serve", "--config", file], int(file.stem), cpu)
+        node.wait_until(lambda: f'"healthy":{app_count}' in node.get("/health"))
         return node
 
     def start_redis(self):
@@ -120,10 +156,12 @@ class Sandbox(contextlib.ExitStack):
 
     def start_wechat(self, cpu=None):
         """nginx plays WeChat, because the lab's simulator would be the bottleneck."""
-        return self.start_nginx(WECHAT_LOCATIONS, WECHAT_DELAYS, cpu)
+        now = int(time.time())
+        lifetimes = " ".join(f"{now + age} {7200 - age};" for age in range(7200))
+        return self.start_nginx(WECHAT_LOCATIONS, WECHAT_SETTINGS % lifetimes, cpu)
 
-    def start_nginx(self, locations, settings="", cpu=None):
-        port = free_port()
+    def start_nginx(self, locations, settings="", cpu=None, port=None):
+        port = port or free_port()
         file = self.folder / f"{port}.conf"
         file.write_text(NGINX % {"port": port, "settings": settings, "locations": locations})
         return self._start(["nginx", "-p", self.folder, "-c", file, "-e", "stderr"], port, cpu)
@@ -143,6 +181,10 @@ class Sandbox(contextlib.ExitStack):
 
 def make_app(appid=APPID, **settings):
     return {"appid": appid, "secret": {"value": secrets.token_hex(16)}, **settings}
+
+
+def make_appid(number):
+    return f"wx{number:016x}"
 
 
 def pinned(command, cpu):

@@ -1,98 +1,166 @@
-"""Measures what events cost a node with Redis while they wait."""
+"""Measures what events cost a node with Redis while they wait, and how soon they move again.
 
-import os
-import re
+Each case has a node of its own. The nodes rest side by side, since each process has its own counters.
+"""
+
+import socket
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from dataclasses import dataclass
 from functools import partial
-from pathlib import Path
 
 import batch
+import meters
 import pushes
 from report import Row, Table
-from servers import READER_KEY, Sandbox, Server, free_port, make_app
+from servers import READER_KEY, Failure, Sandbox, Server, make_app, make_appid
 
-# Long enough for the retries and the checks to reach their longest interval.
-SETTLE_SECONDS = 60
+IDLE_APP_COUNTS = (30, 300)
+DOWN_COUNTS = (30, 300)
+EVENTS_PER_DOWN_SUBSCRIBER = 100
+UNPULLED_COUNTS = (800, 8000)
+QUEUE_COUNTS = (30, 300, 3000)
+RESTING_EVENTS = 3000
+
+# Long enough for the probes and the checks to reach their longest interval.
+SETTLE_SECONDS = 50
 # Two such intervals.
 WINDOW_SECONDS = 50
+DRAIN_TIMEOUT_SECONDS = 120
 EMPTY_PULLS = 200
+
 PULL_SUBSCRIBER = {"id": "absent", "client": "reader"}
+RETURNED_SUBSCRIBER = "location / { access_log %s deliveries; echo_read_request_body; echo_sleep 0.1; echo success; }"
+
+
+@dataclass
+class Outage:
+    node: Server
+    subscriber_count: int
+    # Holds the subscribers' port, but does not listen on it.
+    placeholder: socket.socket
+
+
+@dataclass
+class Usage:
+    cpu_percent: float
+    kilobytes_per_second: float
 
 
 def measure(programs: dict[str, str]) -> Table:
-    cases: list[tuple[str, str, Callable[[str], float]]] = []
-    for count in (30, 300):
-        cases.append((f"{count} subscribers are down, with 100 events each", "% of a core", partial(down, count)))
-    for count in (800, 8000):
-        cases.append((f"{count} events wait for a pull subscriber", "kB/s written", partial(not_pulled, count)))
-    for count in (300, 3000):
-        cases.append((f"3000 events rest in {count} queues", "% of a core", partial(resting, count)))
-    for count in (300, 3000):
-        cases.append((f"an empty pull, next to {count} other queues", "ms", partial(empty_pull, count)))
-
-    rows = [Row(title, unit, {name: run(program) for name, program in programs.items()}) for title, unit, run in cases]
-    return Table("Waiting events", rows)
+    rows: dict[str, Row] = {}
+    for name, program in programs.items():
+        for title, unit, figure in measure_program(program):
+            rows.setdefault(title, Row(title, unit)).figures[name] = figure
+    return Table("Waiting events", list(rows.values()))
 
 
-def down(subscriber_count: int, program: str) -> float:
-    subscriber = {"id": "down", "url": f"http://127.0.0.1:{free_port()}"}
-    with backlog(program, subscriber, [100] * subscriber_count) as node:
-        return 100 * rate_at_rest(node, cpu_seconds)
-
-
-def not_pulled(event_count: int, program: str) -> float:
-    with backlog(program, PULL_SUBSCRIBER, [event_count]) as node:
-        return rate_at_rest(node, bytes_written) / 1000
-
-
-def resting(queue_count: int, program: str) -> float:
-    # The number of apps stays the same, because they have a cost of their own.
-    event_counts = [3000 // queue_count] * queue_count + [0] * (3000 - queue_count)
-    with backlog(program, PULL_SUBSCRIBER, event_counts) as node:
-        return 100 * rate_at_rest(node, cpu_seconds)
-
-
-def empty_pull(queue_count: int, program: str) -> float:
-    headers = f"Host: localhost\r\nAuthorization: Bearer {READER_KEY}\r\n"
-    request = f"GET /events?appid={make_appid(0)} HTTP/1.1\r\n{headers}\r\n"
-    with backlog(program, PULL_SUBSCRIBER, [0] + [1] * queue_count) as node:
-        result = batch.send(node, [request] * EMPTY_PULLS, '"events":[]', per_second=50)
-        return float(result.milliseconds(percentile=50))
-
-
-@contextmanager
-def backlog(program: str, subscriber: dict[str, str], event_counts: list[int]) -> Iterator[Server]:
-    """Runs a node with one app for each count, which has this subscriber and has received that many pushes."""
-    callback = pushes.make_callback([subscriber])
-    apps = [make_app(make_appid(number), callback=callback) for number in range(len(event_counts))]
+def measure_program(program: str) -> list[tuple[str, str, float]]:
     with Sandbox() as sandbox:
-        node = sandbox.start_node(program, sandbox.start_wechat(), apps, sandbox.start_redis())
-        requests = []
-        for number, count in enumerate(event_counts):
-            requests += pushes.make_pushes(count, "text", make_appid(number))
-        batch.send(node, requests, "success")
-        yield node
+        wechat = sandbox.start_wechat()
+        outages = [start_outage(sandbox, program, wechat, count) for count in DOWN_COUNTS]
+        unpulled = {count: start_pull_queues(sandbox, program, wechat, [count]) for count in UNPULLED_COUNTS}
+        resting = {count: start_pull_queues(sandbox, program, wechat, spread_over(count)) for count in QUEUE_COUNTS}
+        idle = {count: start_idle_apps(sandbox, program, wechat, count) for count in IDLE_APP_COUNTS}
+
+        usage = rest([outage.node for outage in outages] + [*unpulled.values(), *resting.values(), *idle.values()])
+
+        figures = []
+        for count, node in idle.items():
+            figures.append((f"no events: checking the tokens of {count} apps", "% of a core", usage[node].cpu_percent))
+        for outage in outages:
+            title = f"{outage.subscriber_count} subscribers are down, with {EVENTS_PER_DOWN_SUBSCRIBER} events each"
+            figures.append((title, "% of a core", usage[outage.node].cpu_percent))
+        for count, node in unpulled.items():
+            title = f"{count} events wait for a pull subscriber"
+            figures.append((title, "kB/s written", usage[node].kilobytes_per_second))
+        for count, node in resting.items():
+            figures.append((f"{RESTING_EVENTS} events rest in {count} queues", "% of a core", usage[node].cpu_percent))
+        for count, node in resting.items():
+            figures.append((f"an empty pull, next to {count} other queues", "ms", time_empty_pull(node)))
+        for count, seconds in end_outages(sandbox, outages).items():
+            figures.append((f"{count} subscribers return: the last backlog starts to drain", "s", seconds))
+        return figures
 
 
-def make_appid(number: int) -> str:
-    return f"wx{number:016x}"
+def start_outage(sandbox: Sandbox, program: str, wechat: Server, subscriber_count: int) -> Outage:
+    placeholder = sandbox.enter_context(socket.socket())
+    placeholder.bind(("127.0.0.1", 0))
+    url = f"http://127.0.0.1:{placeholder.getsockname()[1]}"
+
+    subscribers = [{"id": "down", "url": f"{url}/{number}"} for number in range(subscriber_count)]
+    node = start_backlogs(sandbox, program, wechat, [(each, EVENTS_PER_DOWN_SUBSCRIBER) for each in subscribers])
+    return Outage(node, subscriber_count, placeholder)
 
 
-def rate_at_rest(node: Server, counter: Callable[[Server], float]) -> float:
+def start_pull_queues(sandbox: Sandbox, program: str, wechat: Server, event_counts: list[int]) -> Server:
+    return start_backlogs(sandbox, program, wechat, [(PULL_SUBSCRIBER, count) for count in event_counts])
+
+
+def spread_over(queue_count: int) -> list[int]:
+    """The first queue stays empty, and the number of apps is always the same."""
+    return [0] + [RESTING_EVENTS // queue_count] * queue_count + [0] * (RESTING_EVENTS - queue_count)
+
+
+def start_backlogs(sandbox: Sandbox, program: str, wechat: Server, queues: list[tuple[dict[str, str], int]]) -> Server:
+    """Starts a node with one app for each subscriber, and pushes that many events to it.
+
+    The node does not check its tokens, which would hide the cost of the events.
+    """
+    apps = []
+    requests = []
+    for number, (subscriber, event_count) in enumerate(queues):
+        apps.append(make_app(make_appid(number), callback=pushes.make_callback([subscriber])))
+        requests += pushes.make_pushes(event_count, "text", make_appid(number))
+
+    node = sandbox.start_node(program, wechat, apps, sandbox.start_redis(), checks_tokens=False)
+    batch.send(node, requests, "success")
+    return node
+
+
+def start_idle_apps(sandbox: Sandbox, program: str, wechat: Server, app_count: int) -> Server:
+    apps = [make_app(make_appid(number)) for number in range(app_count)]
+    return sandbox.start_node(program, wechat, apps, sandbox.start_redis())
+
+
+def rest(nodes: list[Server]) -> dict[Server, Usage]:
     time.sleep(SETTLE_SECONDS)
-    start = counter(node)
+    cpu_before = {node: meters.cpu_seconds(node) for node in nodes}
+    bytes_before = {node: meters.bytes_written(node) for node in nodes}
     time.sleep(WINDOW_SECONDS)
-    return (counter(node) - start) / WINDOW_SECONDS
+
+    usage = {}
+    for node in nodes:
+        if node.process.poll() is not None:
+            raise Failure(f"{node.url} has exited. {node.log_tail}")
+        cpu_seconds = meters.cpu_seconds(node) - cpu_before[node]
+        kilobytes = (meters.bytes_written(node) - bytes_before[node]) / 1000
+        usage[node] = Usage(100 * cpu_seconds / WINDOW_SECONDS, kilobytes / WINDOW_SECONDS)
+    return usage
 
 
-def cpu_seconds(node: Server) -> float:
-    """The sum of `utime` and `stime`; see proc_pid_stat(5)."""
-    fields = Path(f"/proc/{node.process.pid}/stat").read_text().split()
-    return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+def time_empty_pull(node: Server) -> float:
+    pull = partial(meters.request, node, "GET", f"/events?appid={make_appid(0)}", '"events":[]', READER_KEY)
+    return meters.median_milliseconds(pull, EMPTY_PULLS)
 
 
-def bytes_written(node: Server) -> float:
-    counters = Path(f"/proc/{node.process.pid}/io").read_text()
-    return int(re.findall(r"(?m)^write_bytes: (\d+)", counters)[0])
+def end_outages(sandbox: Sandbox, outages: list[Outage]) -> dict[int, float]:
+    """Starts the subscribers, and returns for each outage how many seconds it took until all of them had an event."""
+    start = time.monotonic()
+    logs = {}
+    for outage in outages:
+        port = outage.placeholder.getsockname()[1]
+        outage.placeholder.close()
+        log = sandbox.folder / f"{port}.deliveries"
+        sandbox.start_nginx(RETURNED_SUBSCRIBER % log, "log_format deliveries $uri;", port=port)
+        logs[outage.subscriber_count] = log
+
+    seconds: dict[int, float] = {}
+    while len(seconds) < len(logs):
+        time.sleep(0.25)
+        elapsed = time.monotonic() - start
+        if elapsed > DRAIN_TIMEOUT_SECONDS:
+            raise Failure(f"some subscribers have had no event {DRAIN_TIMEOUT_SECONDS} s after their return")
+        for count, log in logs.items():
+            if len(set(log.read_text().split())) >= count:
+                seconds.setdefault(count, elapsed)
+    return {count: seconds[count] for count in logs}
