@@ -57,7 +57,7 @@ def time_operations(program: str, app_count: int) -> dict[str, float]:
         file = sandbox.configure_node(sandbox.start_wechat(), apps)
         node = sandbox.serve(program, file, app_count)
 
-        status = partial(meters.request, node, "GET", "/status", apps[-1]["appid"])
+        status = partial(meters.request, node, "GET", "/status", apps[0]["appid"])
         times["`/status`"] = meters.median_milliseconds(status, REPEATS)
         times["a change"] = meters.median_milliseconds(lambda: writes.add_app(node, next(appids)), REPEATS)
         times["a reload"] = median(time_reload(program, file, next(appids)) for _ in range(REPEATS))
