@@ -36,6 +36,7 @@ package final class NodeService: Sendable {
     private let weChat: WeChatAPI
     private let registrar: Registrar
     private let changes: ChangeCoordinator
+    private let fileAuditor: FileAuditor
     private let puller: PeerPuller
     private let clock = NodeClock()
     private let inbox = LoopInbox()
@@ -63,6 +64,7 @@ package final class NodeService: Sendable {
         store: any Store,
         roster: RosterStore,
         notifications: EncryptedFile,
+        holders: EncryptedFile,
         keyring: Keyring,
         version: String,
         maxForwards: Int,
@@ -80,7 +82,7 @@ package final class NodeService: Sendable {
 
         let node = Self.makeNode(configuration, file: initial.registry.file)
         let isSingleNode = configuration.cluster == nil
-        directory = CurrentDirectory(initial.directory)
+        directory = CurrentDirectory(initial.directory) { registrar.state.registry.tenures }
         table = ReadTable(node.snapshot, overlap: schedule.overlap, clock: clock)
         table.describe(initial.directory)
 
@@ -135,6 +137,7 @@ package final class NodeService: Sendable {
             logger: logger
         )
 
+        fileAuditor = FileAuditor(registrar: registrar, reporter: reporter, saved: holders)
         puller = PeerPuller(registrar: registrar, peers: peers, table: table)
         changes = ChangeCoordinator(
             registrar: registrar,
@@ -215,6 +218,7 @@ package final class NodeService: Sendable {
         }
         // Even if Redis works, a peer may have a revocation that it could not write there.
         await puller.pullAtStart()
+        await fileAuditor.audit(registrar.state.registry.file.configuration, storeTime: memberMonitor.storeTime)
     }
 
     /// Releases the lease permanently, and waits up to `callWindow` plus two seconds for open calls.
@@ -240,6 +244,7 @@ package final class NodeService: Sendable {
 
     /// Replaces the file's apps and clients, and returns once reads show the change.
     package func reload(_ configuration: Configuration) async {
+        await fileAuditor.audit(configuration, storeTime: memberMonitor.storeTime)
         await registrar.reload(configuration)
         processDetails.recordReload()
     }

@@ -19,6 +19,8 @@ package struct Registry: Sendable {
     /// False on a cluster node that started without a local copy, until it has read the cluster's entries.
     package internal(set) var hasSynchronized = true
     package private(set) var digest = RegistryDigest()
+    /// Derived from the audit records.
+    package private(set) var tenures = Tenures()
     private(set) var entries: [RegistryEntry.Name: RegistryEntry] = [:]
     /// The names of the `replacement` entries, by the digest of the key that they replace.
     private(set) var replacements: [String: Set<RegistryEntry.Name>] = [:]
@@ -46,6 +48,9 @@ package struct Registry: Sendable {
         digest.toggle(entry)
         if case .replacement(let replacement) = entry.content {
             replacements[replacement.replaces, default: []].insert(name)
+        }
+        if case .audit(let record) = entry.content {
+            tenures.apply(record)
         }
         return true
     }
@@ -144,7 +149,6 @@ package struct Registry: Sendable {
         var endedSessions: [String: Int] = [:]
         var previousKeys: [PreviousCallbackKeys] = []
         var suspendedClients: Set<String> = []
-        var removalTimes: [AppID: Int] = [:]
         for (name, entry) in entries {
             switch (name, amended(entry).content) {
             case (_, .app(var app)) where !file.contains(.app(app.id)):
@@ -161,9 +165,6 @@ package struct Registry: Sendable {
                 previousKeys.append(PreviousCallbackKeys(keys.pair, end: min(keys.end, expiry(ofKey: digest) ?? .max)))
             case (.suspension(_, let client), .suspension(isLifted: false)):
                 suspendedClients.insert(client)
-            case (_, .audit(let record)):
-                guard case .changed(.removedApp(let id), _) = record.event else { break }
-                removalTimes[id] = max(Int(record.atMs), removalTimes[id, default: 0])
             default:
                 break
             }
@@ -178,8 +179,7 @@ package struct Registry: Sendable {
             mayBeIncomplete: !hasSynchronized && file.configuration.hasAdmin,
             formerOwners: formerOwners,
             endedSessions: endedSessions,
-            previousCallbackKeys: previousKeys,
-            removalTimes: removalTimes
+            previousCallbackKeys: previousKeys
         )
     }
 

@@ -15,9 +15,11 @@ extension [Alarm] {
     package func limited(to scope: Scope) -> [Alarm] {
         guard !scope.isEverything else { return self }
         return flatMap { $0.parts ?? [$0] }.filter { alarm in
-            switch alarm.owner ?? alarm.credentialID.map({ .app($0.app) }) {
-            case .app(let id): scope.includes(id)
-            case .client(let id): scope.owns(client: id)
+            if let subscriber = alarm.subscriber { return scope.includes(subscriber) }
+            let time = alarm.factsSince ?? .max
+            return switch alarm.owner ?? alarm.credentialID.map({ .app($0.app) }) {
+            case .app(let id): scope.includes(id, at: time)
+            case .client(let id): scope.owns(client: id, at: time)
             case nil: Self.sharedKinds.contains(alarm.kind)
             }
         }

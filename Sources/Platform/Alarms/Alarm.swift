@@ -1,3 +1,4 @@
+package import KeeperConfiguration
 package import KeeperCore
 package import Localization
 
@@ -44,6 +45,12 @@ package struct Alarm: Hashable, Codable, Sendable {
 
     /// The app or client that the alarm is about, if `credentialID` does not say so.
     package var owner: DirectoryItem?
+    /// The subscriber that the alarm is about, which may be an earlier holder's (see `Tenures`).
+    var subscriber: Subscriber.ID?
+    /// How far back the facts in the message go, in Unix milliseconds, if they may be about an earlier holder.
+    ///
+    /// It is not encoded, because each node works out such alarms for itself.
+    package var factsSince: Int?
 
     /// What confined clients see instead of this alarm, which may be about several teams' programs.
     ///
@@ -59,7 +66,7 @@ package struct Alarm: Hashable, Codable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case subject, message, isUrgent, reminderInterval, remedy, isLogged, isConsoleOnly, isRelayed, owner
-        case series, witnesses
+        case subscriber, series, witnesses
     }
 
     /// Creates an alarm.
@@ -88,6 +95,13 @@ package struct Alarm: Hashable, Codable, Sendable {
     package func owned(by owner: DirectoryItem) -> Alarm {
         var alarm = self
         alarm.owner = owner
+        return alarm
+    }
+
+    /// Returns the alarm with a `subscriber`, so that its team sees it.
+    package func owned(by subscriber: Subscriber.ID) -> Alarm {
+        var alarm = owned(by: .app(subscriber.app))
+        alarm.subscriber = subscriber
         return alarm
     }
 

@@ -50,7 +50,7 @@ package struct ServerResources: Sendable {
 
 extension ServerResources: MetricsSource {
     package func addMetrics(to metrics: inout MetricsText) {
-        let requests = recorder.totals.map { labels, count in
+        let requests = recorder.totals(in: metrics.scope).map { labels, count in
             let outcome = labels.hasFailed ? "failed" : "served"
             return MetricsText.Sample(
                 ["client": labels.client, "kind": labels.kind.rawValue, "outcome": outcome],

@@ -61,6 +61,7 @@ struct Keeper {
             store: stores.tokens,
             roster: stores.roster,
             notifications: EncryptedFile("notifications", in: configuration.node.state, keyring: stores.keyring),
+            holders: EncryptedFile("holders", in: configuration.node.state, keyring: stores.keyring),
             keyring: stores.signingKeyring,
             version: version,
             maxForwards: budget.forwards,
@@ -73,7 +74,11 @@ struct Keeper {
             logsCalls: logsCalls,
             logger: logger
         )
-        let recorder = RequestRecorder(outcomes: node.outcomes, consumer: traffic.recorder.add)
+        let recorder = RequestRecorder(
+            outcomes: node.outcomes,
+            tenures: node.directory.tenures,
+            consumer: traffic.recorder.add
+        )
         let broker = EventBroker(
             host: node,
             folder: configuration.node.state,

@@ -61,6 +61,22 @@ import Testing
         #expect(try alarms(for: crm) { $0.lastLostAt = now - 3600 } == [])
     }
 
+    @Test(arguments: ["wwrival", "wwours"])
+    func `only its own corporation sees a subscriber's alarms`(corporation: String) throws {
+        let yaml = """
+            apps: [{ appid: hr, kind: wecom, corpid: \(corporation), secret: { value: the-secret-of-the-app } }]
+            clients: [{ id: team, key: { value: the-key-of-the-team-0123456789 }, apps: [hr], can: [observe] }]
+            """
+        let directory = Directory(try Configuration(yaml: yaml))
+        let scope = Scope(of: try #require(directory.client(id: "team")), in: directory)
+        let id = Subscriber.ID(app: AppID("hr"), name: "bot", corporation: "wwrival")
+        let alarms: [Alarm] = [
+            .eventsWaiting(id, count: 1, age: .zero, nil), .eventsLost(id, count: 1), .queueFull(id),
+        ]
+
+        #expect(alarms.limited(to: scope) == (corporation == "wwrival" ? alarms : []))
+    }
+
     @Test func `a full queue raises an alarm only for a pull subscriber`() throws {
         #expect(try alarms(for: crm) { $0 = QueueReport(heldCount: 1, isFull: true) } == [])
         #expect(try alarms(for: worker) { $0 = QueueReport(heldCount: 1, isFull: true) } == [.queueFull(worker)])

@@ -42,7 +42,8 @@ import Testing
             }
             let named = reports.enumerated().map { (NodeName("n\($0)"), $1) }
             let directory = Directory(try makeConfiguration(""))
-            return detector.check(Dictionary(uniqueKeysWithValues: named), directory: directory)
+            let time = Int(now.sinceOrigin.milliseconds)
+            return detector.check(Dictionary(uniqueKeysWithValues: named), directory: directory, unixMilliseconds: time)
         }
 
         /// Fails these clients' requests for six minutes, and returns what the webhook receives.
@@ -67,6 +68,26 @@ import Testing
 
         #expect(alarms.map(\.credentialID?.app) == [AppID("wxshop")])
         #expect(alarms.limited(to: Scope(of: team, in: Directory(try makeConfiguration("")))).isEmpty)
+    }
+
+    @Test mutating func `a team does not see a removed client that asked for its app`() throws {
+        cluster.run(for: 360) { _ in [failed(by: .client(id: "rival"), app: "wxshop")] }
+        let team = Client(id: "ours", key: Secret("key"), apps: [AppID("wxshop")], permissions: [.observe, .read])
+        let alarms = try cluster.alarms()
+
+        #expect(alarms.count == 1)
+        #expect(alarms.limited(to: Scope(of: team, in: Directory(try makeConfiguration("")))).isEmpty)
+    }
+
+    @Test(arguments: [(0, true), (360, false)])
+    mutating func `a team sees only the failures since it got a client's id`(start: Int, isSeen: Bool) throws {
+        cluster.run(for: 360) { _ in [failed(by: .client(id: "ours"), app: nil)] }
+        let team = Client(id: "ours", key: Secret("key"), apps: [AppID("wx1")], permissions: [.observe, .read])
+        var tenures = Tenures()
+        tenures.begin(.client("ours"), at: start * 1000)
+        let scope = Scope(of: team, in: Directory(try makeConfiguration("")), tenures: tenures)
+
+        #expect(try cluster.alarms().limited(to: scope).count == (isSeen ? 1 : 0))
     }
 
     @Test mutating func `a team sees its own program in an alarm that it shares with another`() throws {

@@ -1,4 +1,6 @@
 import Alarms
+import Basics
+import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 import Threads
@@ -24,7 +26,9 @@ struct OutcomeMonitor {
             section.publish(own)
             reports[node] = own
 
-            board.set(shared: detector.check(reports, directory: directory.value), from: "outcomes")
+            let now = Date.now.unixMilliseconds
+            let alarms = detector.check(reports, directory: directory.value, unixMilliseconds: now)
+            board.set(shared: alarms, from: "outcomes")
         }
     }
 }

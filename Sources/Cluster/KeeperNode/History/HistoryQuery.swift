@@ -26,16 +26,10 @@ package struct HistoryQuery: Sendable {
     func select(from entries: [HistoryEntry]) -> [HistoryEntry] {
         guard !scope.isEverything else { return entries.filter(matches) }
 
-        // Until its apps were last set, a client or its id may have belonged to another team.
-        var joinedAt: [String: Int64] = [:]
-        for entry in entries where entry.settings?.contains(where: { $0.name == "apps" }) == true {
-            guard let client = entry.changedClient else { continue }
-            joinedAt[client] = max(entry.atMs, joinedAt[client, default: .min])
-        }
         let visible = entries.filter { entry in
             if let app = entry.app?.app { return scope.includes(app, at: Int(entry.atMs)) }
             guard let client = entry.changedClient ?? entry.client else { return true }
-            return scope.owns(client: client) && entry.atMs >= joinedAt[client, default: .min]
+            return scope.owns(client: client, at: Int(entry.atMs))
         }
         return visible.filter(matches).map(narrowed)
     }
@@ -49,7 +43,8 @@ package struct HistoryQuery: Sendable {
 
     private func narrowed(_ entry: HistoryEntry) -> HistoryEntry {
         var entry = entry
-        if entry.client.map(scope.owns(client:)) != true {
+        let isOwnClient = entry.client.map { scope.owns(client: $0, at: Int(entry.atMs)) } ?? false
+        if !isOwnClient {
             entry.address = nil
         }
         // The old values may be another team's.

@@ -12,6 +12,8 @@ extension Alarm {
         message.errcode = call.errcode
         var alarm = Alarm(message, about: CredentialID(AppID(call.app)), name: call.path, isUrgent: isDaily)
         alarm.remedy = isDaily ? "daily" : nil
+        // The heaviest users are those of the whole day.
+        alarm.factsSince = BeijingDay(of: call.at).startMilliseconds
         return alarm
     }
 

@@ -30,7 +30,7 @@ extension Alarm {
             consequence: Localized(en: "events are kept for 14 days", zh: "事件最多保留 14 天"),
             cause: failure?.message
         )
-        return Alarm(message, name: subscriber.description, isUrgent: true).owned(by: .app(subscriber.app))
+        return Alarm(message, name: subscriber.description, isUrgent: true).owned(by: subscriber)
     }
 
     /// The node does not deliver to a subscriber, because its `subscriber-networks` no longer allow the URL.
@@ -48,7 +48,7 @@ extension Alarm {
             advice: cause.advice,
             consequence: subscriber.replies == .only ? nil : retention
         )
-        return Alarm(message, name: subscriber.id.description).owned(by: .app(subscriber.id.app))
+        return Alarm(message, name: subscriber.id.description).owned(by: subscriber.id)
     }
 
     /// Events were dropped in the last hour because of the size or age limit.
@@ -68,7 +68,7 @@ extension Alarm {
                 zh: "请恢复该程序，或者清空它的积压；调大 node.inbox-size 可以容纳更多积压"
             )
         )
-        return Alarm(message, name: subscriber.description, isUrgent: true).owned(by: .app(subscriber.app))
+        return Alarm(message, name: subscriber.description, isUrgent: true).owned(by: subscriber)
     }
 
     /// A node has been down for a minute, and its inbox holds events that are not in Redis.
@@ -112,7 +112,7 @@ extension Alarm {
                 zh: "后续事件暂存在各节点的磁盘上，队列有空位后才能拉取"
             )
         )
-        return Alarm(message, name: subscriber.description).owned(by: .app(subscriber.app))
+        return Alarm(message, name: subscriber.description).owned(by: subscriber)
     }
 
     /// This node cannot queue events in Redis, even though the token store is working.

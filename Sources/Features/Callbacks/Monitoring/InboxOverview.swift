@@ -1,3 +1,4 @@
+import Basics
 package import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
@@ -93,8 +94,10 @@ package struct InboxOverview: Sendable {
         queues[subscriber] ?? Queue()
     }
 
-    /// The subscribers that have waiting events, including removed subscribers.
-    package var subscribersWithBacklog: Set<Subscriber.ID> { Set(queues.filter { $0.value.backlog > 0 }.keys) }
+    /// The queues that a client may see, including those of removed subscribers.
+    func queues(in scope: Scope) -> [Subscriber.ID: Queue] {
+        queues.filter { scope.includes($0.key, waitingSince: $0.value.oldest?.unixMilliseconds) }
+    }
 }
 
 extension InboxOverview.Queue {

@@ -102,7 +102,7 @@ final class PushAcceptor: Sendable {
     }
 
     private func recordReply(of subscriber: Subscriber.ID, failure: DeliveryFailure?) {
-        recorder.add(RequestRecord(replyOf: subscriber.description, error: failure?.message))
+        recorder.add(RequestRecord(replyOf: subscriber, error: failure?.message))
         if let failure {
             report.recordFailure(failure, of: subscriber)
         }

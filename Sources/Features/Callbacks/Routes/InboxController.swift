@@ -77,11 +77,10 @@ struct InboxController: Sendable {
         if let current = try? app.get().callback?.subscribers.map(\.id).first(where: matches) { return current }
 
         // Do not require a backlog, which reads as zero while a removed subscriber's events are withdrawn from Redis.
-        let queues = broker.overview.queues.filter { id, _ in
+        let queues = try broker.overview.queues(in: context.scope()).filter { id, _ in
             matches(id) && id.app.rawValue.hasSameBytes(as: body["appid"] ?? "")
         }
-        let removed = queues.max { $0.value.backlog < $1.value.backlog }?.key
-        if let removed, try context.scope().includes(removed) { return removed }
+        if let removed = queues.max(by: { $0.value.backlog < $1.value.backlog }) { return removed.key }
         throw APIError(.notFound, .subscriberUnknown(of: try app.get().id))
     }
 }

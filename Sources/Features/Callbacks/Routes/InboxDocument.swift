@@ -82,10 +82,10 @@ struct InboxDocument: Encodable {
             Event(id: $0.id, appid: $0.app, type: $0.type, receivedAt: $0.receivedAt.rfc3339())
         }
 
-        let configured = directory.subscribers.map(\.id).filter(scope.includes)
+        let configured = directory.subscribers.map(\.id).filter { scope.includes($0) }
         subscriberCount = configured.count
-        let withBacklog = overview.subscribersWithBacklog.filter(scope.includes)
-        let removed = withBacklog.subtracting(configured).sorted { $0.description < $1.description }
+        let withBacklog = overview.queues(in: scope).filter { $0.value.backlog > 0 }.keys
+        let removed = Set(withBacklog).subtracting(configured).sorted { $0.description < $1.description }
         let queues = (configured + removed).map { (id: $0, queue: overview.queue(of: $0)) }
         let largestFirst = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxRows)
         subscribers = largestFirst.map { id, queue in

@@ -30,6 +30,7 @@ package struct AlarmReport: Sendable {
         alarms = [alarm]
         alarms[0].message.quote = nil
         alarms[0].parts = nil
+        alarms[0].factsSince = nil
     }
 
     var kind: String { alarms[0].kind }

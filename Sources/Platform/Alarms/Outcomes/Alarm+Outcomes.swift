@@ -11,7 +11,7 @@ extension Alarm {
     /// Returns the alarms about programs whose requests are failing.
     ///
     /// Series that fail for the same reason share an alarm.
-    static func requestsFailing(_ failing: [FailingSeries], directory: Directory) -> [Alarm] {
+    static func requestsFailing(_ failing: [FailingSeries], directory: Directory, unixMilliseconds: Int) -> [Alarm] {
         // Compute each rank only once, because it builds a string.
         let ranked = failing.map { (series: $0, rank: ($0.priority, $0.series.name)) }
         let mostSeriousFirst = ranked.sorted { $0.rank < $1.rank }.map(\.series)
@@ -25,7 +25,10 @@ extension Alarm {
         return groups.prefix(maxOutcomeAlarms).map { group in
             var alarm = Alarm(about: group, directory: directory)
             alarm.parts = group.compactMap { failing in
-                failing.series.owner(in: directory).map(Alarm(about: [failing], directory: directory).owned(by:))
+                guard let owner = failing.series.owner(in: directory) else { return nil }
+                var part = Alarm(about: [failing], directory: directory).owned(by: owner)
+                part.factsSince = unixMilliseconds + Int(failing.streak.period.lowerBound.sinceOrigin.milliseconds)
+                return part
             }
             return alarm
         }
@@ -51,11 +54,8 @@ extension OutcomeSeries {
         switch program {
         case .client(let id):
             guard let app = app.flatMap(directory.app(id:))?.id else { return .client(id) }
-            return directory.client(id: id)?.mayUse(app) == false ? nil : .app(app)
-        case .subscriber(let id):
-            // The id is `APPID/NAME`.
-            return .app(AppID(String(id.prefix { $0 != "/" })))
-        case .weChat:
+            return directory.client(id: id)?.mayUse(app) == true ? .app(app) : nil
+        case .subscriber, .weChat:
             return app.map { .app(AppID($0)) }
         case .keyless, .rejectedKey, .unauthenticated:
             return nil

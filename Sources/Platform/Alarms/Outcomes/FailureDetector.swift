@@ -15,12 +15,16 @@ package struct FailureDetector {
     /// Returns the current alarms, given every node's report.
     ///
     /// Call it every few seconds.
-    package mutating func check(_ reports: [NodeName: OutcomeReport], directory: Directory) -> [Alarm] {
+    package mutating func check(
+        _ reports: [NodeName: OutcomeReport],
+        directory: Directory,
+        unixMilliseconds: Int
+    ) -> [Alarm] {
         let previous = exchange(&results, with: [:])
         for series in Set(reports.values.flatMap(\.rows.keys)) {
             let rows = reports.compactMapValues { $0.rows[series] }
             results[series] = FailingSeries.find(series, in: rows, previous: previous[series])
         }
-        return Alarm.requestsFailing(Array(results.values), directory: directory)
+        return Alarm.requestsFailing(Array(results.values), directory: directory, unixMilliseconds: unixMilliseconds)
     }
 }

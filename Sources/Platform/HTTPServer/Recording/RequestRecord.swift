@@ -1,6 +1,7 @@
 package import Alarms
 package import Basics
 package import FoundationEssentials
+package import KeeperConfiguration
 package import KeeperCore
 package import Localization
 
@@ -56,7 +57,8 @@ package struct RequestRecord: Sendable {
 
 extension RequestRecord {
     /// Creates the record for our own request to a subscriber for its reply.
-    package init(replyOf subscriber: String, error: Message?) {
-        self.init(kind: .reply, error: error, series: OutcomeSeries(of: .reply, by: .subscriber(id: subscriber)))
+    package init(replyOf subscriber: Subscriber.ID, error: Message?) {
+        let series = OutcomeSeries(of: .reply, by: .subscriber(id: subscriber.name), app: subscriber.app.rawValue)
+        self.init(kind: .reply, error: error, series: series)
     }
 }

@@ -1,5 +1,6 @@
 package import Alarms
 import Basics
+package import KeeperConfiguration
 import KeeperCore
 import Synchronization
 import Threads
@@ -15,9 +16,11 @@ package final class RequestRecorder: Sendable {
 
     /// The labels of `wxkeeper_requests_total`.
     struct Labels: Hashable {
-        var client: String
+        let client: String
         let kind: OutcomeSeries.Kind
-        let hasFailed: Bool
+        var hasFailed: Bool
+        /// Keeps the holders of one client id apart, and is not shown.
+        var tenureStart = Int.min
     }
 
     private static let period = Duration.milliseconds(200)
@@ -27,13 +30,19 @@ package final class RequestRecorder: Sendable {
     private static let maxCounters = 2000
 
     private let outcomes: OutcomeLedger
+    private let tenures: @Sendable () -> Tenures
     private let consumer: Consumer
     private let pending = Mutex(Batch())
     private let counters = Mutex<[Labels: Int]>([:])
 
     /// Creates a recorder that keeps the metrics itself, and feeds `outcomes` and `consumer`.
-    package init(outcomes: OutcomeLedger, consumer: @escaping Consumer) {
+    package init(
+        outcomes: OutcomeLedger,
+        tenures: @escaping @Sendable () -> Tenures = { Tenures() },
+        consumer: @escaping Consumer
+    ) {
         self.outcomes = outcomes
+        self.tenures = tenures
         self.consumer = consumer
     }
 
@@ -57,10 +66,11 @@ package final class RequestRecorder: Sendable {
 
     /// Returns once every record that has been added is processed.
     func flush() {
+        let tenures = tenures()
         counters.withLock { counters in
             let batch = pending.withLock { exchange(&$0, with: Batch()) }
             for (record, count) in batch.entries {
-                Self.add(record, count: count, to: &counters)
+                Self.add(record, count: count, to: &counters, tenures: tenures)
                 addOutcome(of: record, count: count)
                 consumer(record, count)
             }
@@ -73,20 +83,32 @@ package final class RequestRecorder: Sendable {
         return counters.withLock { $0 }
     }
 
+    /// The part of `totals` that is in a scope.
+    func totals(in scope: Scope) -> [Labels: Int] {
+        var sums: [Labels: Int] = [:]
+        for (labels, count) in totals where scope.owns(client: labels.client, at: labels.tenureStart) {
+            sums[Labels(client: labels.client, kind: labels.kind, hasFailed: labels.hasFailed), default: 0] += count
+        }
+        return sums
+    }
+
     /// The number of tokens, tickets and signatures served since the node started.
     package var readCount: Int {
         totals.filter { [.token, .ticket].contains($0.key.kind) && !$0.key.hasFailed }.values.reduce(0, +)
     }
 
-    private static func add(_ record: RequestRecord, count: Int, to counters: inout [Labels: Int]) {
+    private static func add(_ record: RequestRecord, count: Int, to counters: inout [Labels: Int], tenures: Tenures) {
         guard let kind = record.kind else { return }
         var labels = Labels(client: record.client ?? "", kind: kind, hasFailed: record.failure != nil)
+        labels.tenureStart = tenures.start(of: .client(labels.client))
         if counters[labels] == nil {
             if counters.count >= maxCounters {
-                labels.client = "other"
+                labels = Labels(client: "other", kind: kind, hasFailed: labels.hasFailed)
             }
             // Start the other outcome at zero, or Prometheus's `increase` would miss the first failure.
-            counters[Labels(client: labels.client, kind: kind, hasFailed: !labels.hasFailed), default: 0] += 0
+            var opposite = labels
+            opposite.hasFailed.toggle()
+            counters[opposite, default: 0] += 0
         }
         counters[labels, default: 0] += count
     }

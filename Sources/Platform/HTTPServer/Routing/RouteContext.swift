@@ -40,7 +40,7 @@ package struct RouteContext: RequestContext {
 
     /// What the client may see.
     package func scope() throws(APIError) -> Scope {
-        Scope(of: try requireClient(), in: requester.directory)
+        Scope(of: try requireClient(), in: requester.directory, tenures: requester.currentDirectory.tenures())
     }
 
     /// Returns the app with this name, or the client's only app if the name is nil.

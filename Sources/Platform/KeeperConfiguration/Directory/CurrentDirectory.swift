@@ -2,9 +2,12 @@ import Synchronization
 
 /// A thread-safe holder for the node's current directory of apps and clients.
 package final class CurrentDirectory: Sendable {
+    /// Returns the latest tenures, which another node may move without changing the directory.
+    package let tenures: @Sendable () -> Tenures
     private let current: Mutex<Directory>
 
-    package init(_ directory: Directory) {
+    package init(_ directory: Directory, tenures: @escaping @Sendable () -> Tenures = { Tenures() }) {
+        self.tenures = tenures
         current = Mutex(directory)
     }
 

@@ -1,6 +1,6 @@
 package import Basics
 import FoundationEssentials
-package import KeeperCore
+import KeeperCore
 
 /// An immutable index of the clients and apps in one configuration.
 ///
@@ -44,8 +44,6 @@ package final class Directory: Sendable {
     package let mayBeIncomplete: Bool
     /// Every app's subscribers, in configuration order.
     package let subscribers: [Subscriber]
-    /// When an app with each name was last removed, in Unix milliseconds.
-    let removalTimes: [AppID: Int]
     private let holdersByDigest: [[UInt8]: KeyHolder]
     /// The client ids of rotated and revoked keys, by hex-encoded digest.
     ///
@@ -67,8 +65,7 @@ package final class Directory: Sendable {
         mayBeIncomplete: Bool = false,
         formerOwners: [String: String] = [:],
         endedSessions: [String: Int] = [:],
-        previousCallbackKeys: [PreviousCallbackKeys] = [],
-        removalTimes: [AppID: Int] = [:]
+        previousCallbackKeys: [PreviousCallbackKeys] = []
     ) {
         var holdersByDigest: [[UInt8]: KeyHolder] = [:]
         var clientsByID: [String: Client] = [:]
@@ -105,7 +102,6 @@ package final class Directory: Sendable {
 
         self.configuration = configuration
         self.mayBeIncomplete = mayBeIncomplete
-        self.removalTimes = removalTimes
         subscribers = configuration.apps.flatMap(\.subscribers)
         self.holdersByDigest = holdersByDigest
         self.formerOwners = formerOwners

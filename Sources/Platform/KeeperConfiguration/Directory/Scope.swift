@@ -3,11 +3,13 @@ package import KeeperCore
 /// The apps and clients that a client may see.
 ///
 /// A client with a list of apps is *confined* to them. Routes ask this type, and have no rules of their own.
+/// Times are in Unix milliseconds.
 package struct Scope: Sendable {
     private struct Confinement {
         let viewer: String
         let apps: Set<AppID>
         let directory: Directory
+        let tenures: Tenures
     }
 
     package static let everything = Scope()
@@ -16,9 +18,9 @@ package struct Scope: Sendable {
 
     private init() {}
 
-    package init(of client: Client, in directory: Directory) {
+    package init(of client: Client, in directory: Directory, tenures: Tenures = Tenures()) {
         guard let apps = client.apps, !client.isMonitor else { return }
-        confinement = Confinement(viewer: client.id, apps: apps, directory: directory)
+        confinement = Confinement(viewer: client.id, apps: apps, directory: directory, tenures: tenures)
     }
 
     package var isEverything: Bool { confinement == nil }
@@ -27,19 +29,24 @@ package struct Scope: Sendable {
         confinement?.apps.contains(app) ?? true
     }
 
-    /// Whether something that happened to an app at a time, in Unix milliseconds, is visible.
+    /// Whether something that happened to an app at a time is visible.
     ///
-    /// The name of a WeCom app may have belonged to another corporation before.
+    /// An appid always means the same account, but the name of a WeCom app may have meant another before.
     package func includes(_ app: AppID, at time: Int) -> Bool {
-        guard let directory = confinement?.directory else { return true }
-        guard let removedAt = directory.removalTimes[app], time <= removedAt else { return includes(app) }
-        return includes(app) && directory.app(id: app.rawValue)?.corporation == nil
+        guard let confinement else { return true }
+        guard includes(app) else { return false }
+        if time >= confinement.tenures.start(of: .app(app)) { return true }
+        return confinement.directory.app(id: app.rawValue).map { $0.corporation == nil } == true
     }
 
-    package func includes(_ subscriber: Subscriber.ID) -> Bool {
+    /// Whether a subscriber is visible.
+    ///
+    /// One that has been removed may be an earlier holder's, unless its oldest event shows otherwise.
+    package func includes(_ subscriber: Subscriber.ID, waitingSince time: Int? = nil) -> Bool {
         guard let directory = confinement?.directory else { return true }
-        return includes(subscriber.app)
-            && directory.app(id: subscriber.app.rawValue)?.corporation == subscriber.corporation
+        guard directory.subscriber(subscriber) == nil else { return includes(subscriber.app) }
+        let corporation = directory.app(id: subscriber.app.rawValue)?.corporation
+        return corporation == subscriber.corporation && includes(subscriber.app, at: time ?? .min)
     }
 
     /// Whether everything about this client is visible, because it has no apps but the viewer's.
@@ -49,11 +56,19 @@ package struct Scope: Sendable {
         return !apps.isEmpty && apps.isSubset(of: confinement.apps)
     }
 
+    /// Whether something that a client did at a time is visible.
+    ///
+    /// Until its apps were last set, the client or its id may have belonged to another team.
+    package func owns(client id: String, at time: Int) -> Bool {
+        guard let confinement else { return true }
+        return owns(client: id) && time >= confinement.tenures.start(of: .client(id))
+    }
+
     /// Whether a request is visible.
     ///
     /// `app` is empty if the request was rejected before its app was known.
     package func includes(requestBy client: String, for app: String, at time: Int) -> Bool {
-        isEverything || (app.isEmpty ? owns(client: client) : includes(AppID(app), at: time))
+        isEverything || (app.isEmpty ? owns(client: client, at: time) : includes(AppID(app), at: time))
     }
 
     /// Returns the client without its other apps, or nil if it uses none of the viewer's.

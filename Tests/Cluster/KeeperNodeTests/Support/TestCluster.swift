@@ -69,6 +69,7 @@ final class TestCluster {
             store: spy,
             roster: RosterStore(folder: "\(folder)/\(name)", singleNode: NodeName(name), keyring: Keyring(secret)),
             notifications: EncryptedFile("notifications", in: "\(folder)/\(name)", keyring: Keyring(secret)),
+            holders: EncryptedFile("holders", in: "\(folder)/\(name)", keyring: Keyring(secret)),
             keyring: Keyring(secret),
             version: "1.2.3",
             maxForwards: 64,

@@ -1,0 +1,32 @@
+import KeeperConfiguration
+import KeeperCore
+
+extension Tenures {
+    /// Begins a new tenure if the record is of a change that may give a name to another team.
+    mutating func apply(_ record: HistoryEntry) {
+        let change: DirectoryChange
+        switch record.event {
+        case .changed(let made, _), .mayHaveChanged(let made, _): change = made
+        default: return
+        }
+        let time = Int(record.atMs)
+        // A change's details are recorded a millisecond after it, and may name the former holder's subscribers.
+        let afterDetails = time + 2
+        let settings = record.settings?.map(\.name) ?? []
+
+        switch change {
+        case .removedApp(let id):
+            begin(.app(id), at: afterDetails)
+        case .editedApp(let id, let keys) where (keys + settings).contains("corpid"):
+            begin(.app(id), at: afterDetails)
+        case .revokedClient(let id):
+            begin(.client(id), at: afterDetails)
+        case .addedClient(let id):
+            begin(.client(id), at: time)
+        case .editedClient(let id, let keys) where (keys + settings).contains("apps"):
+            begin(.client(id), at: time)
+        default:
+            break
+        }
+    }
+}
