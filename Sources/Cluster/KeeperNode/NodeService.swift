@@ -93,12 +93,7 @@ package final class NodeService: Sendable {
             maxForwards: maxForwards
         )
         sections = StatusSections(peers: { [table] in table.node.reportingPeers }, fetch: peers.section)
-        alarms = NodeAlarms(
-            section: StatusSection("alarms", in: sections),
-            table: table,
-            directory: directory,
-            clock: clock
-        )
+        alarms = NodeAlarms(sections: sections, table: table, directory: directory, clock: clock)
         historyWriter = HistoryWriter(store: store, registrar: registrar, logger: logger)
         historyReader = HistoryReader(store: store, registrar: registrar)
         reporter = Reporter(
@@ -128,8 +123,7 @@ package final class NodeService: Sendable {
         ownStatus = OwnStatus(table: table, registrar: registrar, sections: sections, processDetails: processDetails)
         alarmMonitor = AlarmMonitor(
             alarms: alarms,
-            logs: StatusSection("notifications", in: sections),
-            turns: StatusSection("turn", in: sections),
+            sections: sections,
             file: notifications,
             table: table,
             directory: directory,

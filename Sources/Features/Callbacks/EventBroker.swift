@@ -225,6 +225,6 @@ package final class EventBroker: Sendable {
 
     private func reconcile() async {
         try? await WaitingRoom(inbox: store.inbox, keyring: keyring).handOver(to: directory.value)
-        await relay.reconcile(unreadable: monitor.subscribersWithUnreadableEvents)
+        await relay.reconcile(unreadable: overview.subscribersWithUnreadableEvents(at: .now))
     }
 }

@@ -4,48 +4,42 @@ import KeeperCore
 ///
 /// A hidden alarm is not shown or sent, and gets no all-clear.
 struct Hiding: Sendable {
-    private enum Reach { case everywhere, sameNode, sameCredential, ticketsOfApp }
-
+    /// The alarms on a topic, and where they are.
     private enum Target: Hashable {
-        case all(topic: String)
-        case onNode(topic: String, NodeName?)
-        case ofCredential(topic: String, CredentialID?)
-        case ofTickets(topic: String, token: CredentialID?)
+        case all(String)
+        case onNode(String, NodeName?)
+        case ofCredential(String, CredentialID?)
+        case ofTickets(String, token: CredentialID?)
     }
 
-    /// By the topic of the alarm that hides the others.
-    private static let table: [String: [(topic: String, reach: Reach)]] = [
-        "redis-unreachable": [("no-leader", .everywhere), ("node-cannot-reach-redis", .everywhere)],
-        "node-cannot-reach-redis": [("call-log-failing", .sameNode)],
-        "node-cannot-reach-wechat": [("webhook-failing", .sameNode), ("dns-failing", .sameNode)],
-        "no-token": [
-            ("renewal-failing", .sameCredential), ("check-failing", .sameCredential),
-            ("classic-expiring", .sameCredential), ("no-token", .ticketsOfApp), ("renewal-failing", .ticketsOfApp),
-            ("nothing-to-serve", .everywhere),
-        ],
-    ]
-
-    private var targets: Set<Target> = []
+    private let targets: Set<Target>
 
     init(by alarms: [Alarm]) {
-        for cause in alarms.map(\.subject) {
-            for (topic, reach) in Self.table[cause.topic, default: []] {
-                switch reach {
-                case .everywhere: targets.insert(.all(topic: topic))
-                case .sameNode: targets.insert(.onNode(topic: topic, cause.node))
-                case .sameCredential: targets.insert(.ofCredential(topic: topic, cause.credentialID))
-                case .ticketsOfApp: targets.insert(.ofTickets(topic: topic, token: cause.credentialID))
-                }
-            }
-        }
+        targets = Set(alarms.map(\.subject).flatMap(Self.consequences))
     }
 
     func hides(_ subject: Alarm.Subject) -> Bool {
         let topic = subject.topic
         let candidates: [Target] = [
-            .all(topic: topic), .onNode(topic: topic, subject.node), .ofCredential(topic: topic, subject.credentialID),
-            .ofTickets(topic: topic, token: subject.credentialID?.parent),
+            .all(topic), .onNode(topic, subject.node), .ofCredential(topic, subject.credentialID),
+            .ofTickets(topic, token: subject.credentialID?.parent),
         ]
         return candidates.contains(where: targets.contains)
+    }
+
+    private static func consequences(of cause: Alarm.Subject) -> [Target] {
+        let id = cause.credentialID
+        return switch cause.topic {
+        case "redis-unreachable": [.all("no-leader"), .all("node-cannot-reach-redis")]
+        case "node-cannot-reach-redis": [.onNode("call-log-failing", cause.node)]
+        case "node-cannot-reach-wechat": [.onNode("webhook-failing", cause.node), .onNode("dns-failing", cause.node)]
+        case "no-token":
+            [
+                .ofCredential("renewal-failing", id), .ofCredential("check-failing", id),
+                .ofCredential("classic-expiring", id), .ofTickets("no-token", token: id),
+                .ofTickets("renewal-failing", token: id), .all("nothing-to-serve"),
+            ]
+        default: []
+        }
     }
 }

@@ -1,3 +1,4 @@
+import Alarms
 import KeeperCore
 import Localization
 import Storage
@@ -51,7 +52,7 @@ import WeChatAPI
             .externalRotation(CredentialID(shop), isSingleNode: false, isStable: false),
             .externalRotation(CredentialID(AppID("wx2")), isSingleNode: false, isStable: true),
         ]
-        let texts = AlarmGroup.groups(of: alarms).map { $0.representative.message.sentence() }
+        let texts = alarms.described(on: NodeName("a")).map { $0.message.sentence() }
 
         #expect(texts.map { $0.contains("wxkeeper refresh") } == [false, true])
     }

@@ -20,7 +20,9 @@ import Testing
             let fault = AlarmWorld.alarm("fault", isUrgent: seed.isMultiple(of: 2))
             for index in indices where index == sender || world.number(in: 0...1) == 1 {
                 world.nodes[index].faults = [fault]
-                world.nodes[index].webhookFailure = index == sender ? nil : seed.isMultiple(of: 3) ? .unknown : .failed
+                if index != sender {
+                    world.nodes[index].webhookFailure = seed.isMultiple(of: 3) ? .unknown : .failed
+                }
             }
 
             while world.now < 400 {

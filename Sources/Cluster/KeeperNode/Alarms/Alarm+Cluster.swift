@@ -16,19 +16,48 @@ extension Snapshot {
 }
 
 extension [ClusterAlarm] {
-    /// Builds each group's message only once, and puts the most serious first.
+    /// Converts the alarms, most serious first.
+    ///
+    /// Ten thousand apps may have the same alarm at once, so those that differ only in their app share one message.
     func described(on node: NodeName) -> [Alarm] {
+        func timeLeft(_ alarm: ClusterAlarm) -> Duration { alarm.timeLeft ?? .zero }
         let stoppedIDs = Set(filter { $0.kind == .stopped }.map(\.credentialID))
         let ordered = ClusterAlarm.Kind.allCases.flatMap { kind in
-            filter { $0.kind == kind }.sorted { $0.timeLeft ?? .zero < $1.timeLeft ?? .zero }
+            filter { $0.kind == kind }.sorted { timeLeft($0) < timeLeft($1) }
         }
-        let groups = ordered.grouped { $0.timeLeft.map { $0.wholeSeconds / 60 } }.flatMap(AlarmGroup.groups)
-        return groups.flatMap { group in
-            let message = group.representative.message
-            return group.alarms.map { alarm in
+        let byMinutesLeft = ordered.grouped { $0.timeLeft.map { $0.wholeSeconds / 60 } }
+        return byMinutesLeft.flatMap { $0.grouped(by: MessageKey.init) }.flatMap { group in
+            let message = group.sharedMessage
+            return group.map { alarm in
                 Alarm(alarm, message: message, on: node, isAppStopped: stoppedIDs.contains(alarm.credentialID))
             }
         }.sortedBySeverity
+    }
+
+    /// Leaves out the app if there are several, or the advice would tell the operator to refresh only that one.
+    private var sharedMessage: Message {
+        guard count > 1, var error = self[0].failure?.weChatError else { return self[0].message }
+        error.app = nil
+        return self[0].replacingReason(with: .rejected(error)).message
+    }
+}
+
+/// The fields that must match for alarms to share a message.
+private enum MessageKey: Hashable {
+    case single(ClusterAlarm)
+    case externalRotation(isStable: Bool)
+    case credentials(ClusterAlarm.Kind, noun: String, FetchFailure.Reason?, NodeName?, address: Excerpt?)
+
+    init(_ alarm: ClusterAlarm) {
+        if case .externalRotation(_, _, let isStable) = alarm {
+            self = .externalRotation(isStable: isStable)
+        } else if let id = alarm.credentialID {
+            let error = alarm.failure?.weChatError
+            let reason = alarm.failure?.signature
+            self = .credentials(alarm.kind, noun: id.noun, reason, error?.node, address: error?.address)
+        } else {
+            self = .single(alarm)
+        }
     }
 }
 

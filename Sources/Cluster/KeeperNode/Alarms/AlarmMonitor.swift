@@ -34,8 +34,7 @@ final class AlarmMonitor: Sendable {
 
     init(
         alarms: NodeAlarms,
-        logs: StatusSection<NotificationLog>,
-        turns: StatusSection<Notifier.Turn>,
+        sections: StatusSections,
         file: EncryptedFile,
         table: ReadTable,
         directory: CurrentDirectory,
@@ -43,8 +42,8 @@ final class AlarmMonitor: Sendable {
         logger: Logger
     ) {
         self.alarms = alarms
-        self.logs = logs
-        self.turns = turns
+        logs = StatusSection("notifications", in: sections)
+        turns = StatusSection("turn", in: sections)
         self.file = file
         self.table = table
         self.directory = directory

@@ -10,14 +10,11 @@ import Threads
 final class NodeAlarms: Sendable {
     /// WeChat rejected this node's address the last time that it used an app's token.
     private struct AddressRejection {
-        let app: AppID
         let failure: FetchFailure
         /// When the alarm expires.
         ///
         /// It needs an expiry because there may never be another call that clears it.
         let until: Instant
-
-        var alarm: ClusterAlarm { .addressRejected(CredentialID(app), failure) }
     }
 
     private static let dnsCheckPeriod = Duration.seconds(20)
@@ -31,9 +28,9 @@ final class NodeAlarms: Sendable {
     private let directory: CurrentDirectory
     private let clock: NodeClock
 
-    init(section: StatusSection<AlarmList.Section>, table: ReadTable, directory: CurrentDirectory, clock: NodeClock) {
+    init(sections: StatusSections, table: ReadTable, directory: CurrentDirectory, clock: NodeClock) {
         board = AlarmBoard(node: table.node.me.name)
-        self.section = section
+        section = StatusSection("alarms", in: sections)
         self.table = table
         self.directory = directory
         self.clock = clock
@@ -41,9 +38,8 @@ final class NodeAlarms: Sendable {
 
     func list(in snapshot: Snapshot) -> AlarmList {
         let node = snapshot.node
-        let rejections = currentRejections.sorted { $0.app < $1.app }.map(\.alarm)
         let posted = board.all.filter { alarm in alarm.credentialID.map { directory[$0.app] != nil } ?? true }
-        let local = snapshot.describedAlarms(adding: rejections, at: clock.now) + posted
+        let local = snapshot.describedAlarms(adding: addressAlarms, at: clock.now) + posted
 
         // A node reports no alarms while it shuts down, but that does not mean they are resolved.
         let peers = section.peers.filter { node.view[$0.key]?.state == .up }
@@ -72,15 +68,15 @@ final class NodeAlarms: Sendable {
 
     /// Raises an alarm for at most a day, or clears it if `failure` is nil.
     func setAddressRejection(_ failure: FetchFailure?, of app: AppID) {
-        let rejection = failure.map { AddressRejection(app: app, failure: $0, until: clock.now + Schedule.day) }
+        let rejection = failure.map { AddressRejection(failure: $0, until: clock.now + Schedule.day) }
         addressRejections.withLock { $0[app] = rejection }
     }
 
     /// Takes up this node's address alarms from before a restart, which is no evidence that they are over.
     func restoreAddressRejections(from raised: [Alarm]) {
         let node = table.node.me.name
-        for alarm in raised where alarm.kind == ClusterAlarm.Kind.addressRejected.rawValue && alarm.subject.node == node
-        {
+        let kind = ClusterAlarm.Kind.addressRejected.rawValue
+        for alarm in raised where alarm.kind == kind && alarm.subject.node == node {
             guard let app = alarm.credentialID?.app, let errcode = alarm.message.errcode else { continue }
             let error = WeChatError(.addressRejected, errcode: errcode, app: app)
             setAddressRejection(FetchFailure(rejectedWith: error).naming(node), of: app)
@@ -114,9 +110,9 @@ final class NodeAlarms: Sendable {
         return servers.map(\.address.host).filter { IPAddress($0) == nil }
     }
 
-    private var currentRejections: [AddressRejection] {
-        let rejections = addressRejections.withLock { $0 }
+    private var addressAlarms: [ClusterAlarm] {
         let now = clock.now
-        return rejections.values.filter { now < $0.until && directory[$0.app] != nil }
+        let current = addressRejections.withLock { $0 }.filter { now < $0.value.until && directory[$0.key] != nil }
+        return current.sorted { $0.key < $1.key }.map { .addressRejected(CredentialID($0.key), $0.value.failure) }
     }
 }

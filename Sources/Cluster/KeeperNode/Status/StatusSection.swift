@@ -28,6 +28,9 @@ package final class StatusSection<Value: Equatable & Codable & Sendable>: Sendab
         self.sections = sections
     }
 
+    /// The value that this node has last published.
+    package var own: Value? { published.withLock { $0 } }
+
     package func publish(_ value: Value) {
         published.withLock { published in
             guard value != published else { return }

@@ -24,7 +24,6 @@ struct StatusBuilder {
 
     private let alarms: [Alarm]
     private let snapshot: Snapshot
-    private let me: Member
     private let members: [MemberStatus]
     private let status: NodeStatus
     private let language: Language
@@ -41,8 +40,13 @@ struct StatusBuilder {
         isConfined = !scope.isEverything
         snapshot = node.snapshot
         alarms = node.alarms(in: snapshot).visible.limited(to: scope)
-        me = node.me
-        members = snapshot.node.view.members
+        var members = snapshot.node.view.members
+        // The view has only the core's part of this node's own status.
+        let me = node.me
+        if let index = members.firstIndex(where: { $0.member.incarnation == me.incarnation }) {
+            members[index].member = me
+        }
+        self.members = members
         registryState = node.registryState
         keyring = node.keyring
         rotation = node.secondarySecretStatus
@@ -102,9 +106,7 @@ struct StatusBuilder {
 
     private var notes: [Message] {
         var notes: [Message] = []
-        let running = members.filter { $0.state == .up }.map {
-            $0.member.incarnation == me.incarnation ? me : $0.member
-        }
+        let running = members.filter { $0.state == .up }.map(\.member)
         // An older version does not say when it has fetched.
         let unproven = running.filter { $0.fetchedAt == nil && $0.accountsDigest != nil }.map(\.name)
         if !isConfined, running.count > 1, !unproven.isEmpty, !status.credentials.isEmpty {
@@ -143,8 +145,6 @@ struct StatusBuilder {
 
     private func peer(from seen: MemberStatus) -> StatusDocument.Peer {
         let member = seen.member
-        // The view has only the core's part of this node's own status.
-        let details = member.incarnation == me.incarnation ? me : member
         let leader = status.health.leader ?? snapshot.node.view.leaderNamedByPeers?.name
         return StatusDocument.Peer(
             name: member.name.rawValue,
@@ -155,15 +155,15 @@ struct StatusBuilder {
             unqueuedEvents: seen.unqueuedEvents,
             leader: seen.state == .up && member.name == leader,
             lastSeenMs: seen.silence.milliseconds,
-            ready: details.isReady,
-            faults: details.faults,
-            unreachable: details.unreachablePeers,
-            version: details.version,
-            configuration: details.inventoryDigest.map { keyring.label(forHash: $0.rawValue) },
-            startedAt: details.startedAt.map(timeText),
-            reloadedAt: details.reloadedAt.map(timeText),
-            fetchedAt: details.fetchedAt.map(timeText),
-            accounts: details.accountsDigest.map { keyring.label(forHash: $0.rawValue) }
+            ready: member.isReady,
+            faults: member.faults,
+            unreachable: member.unreachablePeers,
+            version: member.version,
+            configuration: member.inventoryDigest.map { keyring.label(forHash: $0.rawValue) },
+            startedAt: member.startedAt.map(timeText),
+            reloadedAt: member.reloadedAt.map(timeText),
+            fetchedAt: member.fetchedAt.map(timeText),
+            accounts: member.accountsDigest.map { keyring.label(forHash: $0.rawValue) }
         )
     }
 

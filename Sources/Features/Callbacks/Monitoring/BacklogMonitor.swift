@@ -14,9 +14,6 @@ final class BacklogMonitor: Sendable {
         var summary = Inbox.Summary()
         var overview = InboxOverview()
         var alarms: [Alarm] = []
-        var unreadable: Set<Subscriber.ID> = []
-        /// The subscribers that this node has told the others it cannot reach.
-        var publishedUnreachable: Set<Subscriber.ID> = []
         var nextRefresh = ContinuousClock.now
         /// The peers' latest reports, and those of vanished peers until the roster has them.
         var lastSeen: [NodeReport] = []
@@ -51,9 +48,6 @@ final class BacklogMonitor: Sendable {
     /// The overview's `eventAlarms`.
     var alarms: [Alarm] { state.withLock { $0.alarms } }
 
-    /// The subscribers with a recent decryption failure.
-    var subscribersWithUnreadableEvents: Set<Subscriber.ID> { state.withLock { $0.unreadable } }
-
     /// Calls `refresh` if it is time, or if something has happened that must not wait.
     ///
     /// Call this every second.
@@ -67,7 +61,7 @@ final class BacklogMonitor: Sendable {
     /// Updates only the peers' reports, which decide who delivers, and returns false if more than that is needed.
     private func followCluster(since last: State) async -> Bool {
         guard let shared = store.shared else { return true }
-        guard report.value.unreachable == last.publishedUnreachable, shared.budget.isSuspended == last.hasPurged,
+        guard report.value.unreachable == section.own?.unreachable, shared.budget.isSuspended == last.hasPurged,
             (try? await shared.lastLoss()) == last.lastRedisLoss
         else { return false }
 
@@ -94,15 +88,13 @@ final class BacklogMonitor: Sendable {
         var overview = InboxOverview(own: report.value, redis: nil)
         var isSaved = true
         if let shared = store.shared {
-            (overview, isSaved) = await readCluster(through: shared, lag: lag, expiringAt: time)
+            isSaved = await readCluster(into: &overview, through: shared, lag: lag, expiringAt: time)
         }
         overview.diskError = store.diskError
         let alarms = overview.eventAlarms(in: host.directory.value, at: .now)
-        let unreadable = overview.subscribersWithUnreadableEvents(at: .now)
         let period = isSaved ? min(Self.periodPerQueue * overview.queues.count, Self.maxPeriod) : .zero
         state.withLock { state in
             state.alarms = alarms
-            state.unreadable = unreadable
             state.nextRefresh = .now + period
             overview.disk = InboxOverview.Usage(bytes: state.summary.bytes, maxBytes: store.inbox.maxBytes)
             overview.damagedAt = state.summary.damagedAt
@@ -129,11 +121,13 @@ final class BacklogMonitor: Sendable {
         report.update { $0.update(from: summary, fullQueues: fullQueues, redisLoss: loss, at: .now) }
     }
 
+    /// Adds the other nodes and Redis to the overview, and returns whether the roster is up to date.
     private func readCluster(
+        into overview: inout InboxOverview,
         through shared: SharedQueue,
         lag: Duration,
         expiringAt time: Date
-    ) async -> (overview: InboxOverview, isSaved: Bool) {
+    ) async -> Bool {
         let own = report.value
         let peers = await section.refreshPeers().values.map(\.value)
         await renewInboxID(of: own, ifSharedWith: peers)
@@ -144,7 +138,6 @@ final class BacklogMonitor: Sendable {
             records.recordLastSeen(report)
         }
 
-        var overview = InboxOverview(own: own, redis: nil)
         do {
             let snapshot = try await readRedis(shared, expiringAt: min(time, Self.earliestExpiry(on: peers)))
             records.recordOwn(own.truncated, lag: lag, at: .now)
@@ -156,14 +149,12 @@ final class BacklogMonitor: Sendable {
         }
         store.setRedisReachable(overview.redisError == nil)
         report.update { $0.canUseQueues = overview.redisError == nil }
-        let published = report.value.truncated
-        section.publish(published)
-        state.withLock { $0.publishedUnreachable = published.unreachable }
+        section.publish(report.value.truncated)
 
         let changes = records.changes
         let isSaved = changes.isEmpty ? true : await host.updateBacklogs(changes)
         state.withLock { $0.lastSeen = isSaved ? peers : peers + vanished }
-        return (overview, isSaved)
+        return isSaved
     }
 
     /// Takes a snapshot, and schedules a check of the offered rows that it shows to be delivered or lost.
