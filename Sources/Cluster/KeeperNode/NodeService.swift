@@ -36,6 +36,7 @@ package final class NodeService: Sendable {
     private let weChat: WeChatAPI
     private let registrar: Registrar
     private let changes: ChangeCoordinator
+    private let fileAuditor: FileAuditor
     private let puller: PeerPuller
     private let clock = NodeClock()
     private let inbox = LoopInbox()
@@ -63,6 +64,7 @@ package final class NodeService: Sendable {
         store: any Store,
         roster: RosterStore,
         notifications: EncryptedFile,
+        holders: EncryptedFile,
         keyring: Keyring,
         version: String,
         maxForwards: Int,
@@ -80,7 +82,7 @@ package final class NodeService: Sendable {
 
         let node = Self.makeNode(configuration, file: initial.registry.file)
         let isSingleNode = configuration.cluster == nil
-        directory = CurrentDirectory(initial.directory)
+        directory = CurrentDirectory(initial.directory) { registrar.state.registry.tenures }
         table = ReadTable(node.snapshot, overlap: schedule.overlap, clock: clock)
         table.describe(initial.directory)
 
@@ -91,12 +93,7 @@ package final class NodeService: Sendable {
             maxForwards: maxForwards
         )
         sections = StatusSections(peers: { [table] in table.node.reportingPeers }, fetch: peers.section)
-        alarms = NodeAlarms(
-            section: StatusSection("alarms", in: sections),
-            table: table,
-            directory: directory,
-            clock: clock
-        )
+        alarms = NodeAlarms(sections: sections, table: table, directory: directory, clock: clock)
         historyWriter = HistoryWriter(store: store, registrar: registrar, logger: logger)
         historyReader = HistoryReader(store: store, registrar: registrar)
         reporter = Reporter(
@@ -126,8 +123,7 @@ package final class NodeService: Sendable {
         ownStatus = OwnStatus(table: table, registrar: registrar, sections: sections, processDetails: processDetails)
         alarmMonitor = AlarmMonitor(
             alarms: alarms,
-            logs: StatusSection("notifications", in: sections),
-            turns: StatusSection("turn", in: sections),
+            sections: sections,
             file: notifications,
             table: table,
             directory: directory,
@@ -135,6 +131,7 @@ package final class NodeService: Sendable {
             logger: logger
         )
 
+        fileAuditor = FileAuditor(registrar: registrar, reporter: reporter, saved: holders)
         puller = PeerPuller(registrar: registrar, peers: peers, table: table)
         changes = ChangeCoordinator(
             registrar: registrar,
@@ -216,6 +213,7 @@ package final class NodeService: Sendable {
         }
         // Even if Redis works, a peer may have a revocation that it could not write there.
         await puller.pullAtStart()
+        await fileAuditor.audit(registrar.state.registry.file.configuration, storeTime: memberMonitor.storeTime)
     }
 
     /// Releases the lease permanently, and waits up to `callWindow` plus two seconds for open calls.
@@ -241,6 +239,7 @@ package final class NodeService: Sendable {
 
     /// Replaces the file's apps and clients, and returns once reads show the change.
     package func reload(_ configuration: Configuration) async {
+        await fileAuditor.audit(configuration, storeTime: memberMonitor.storeTime)
         await registrar.reload(configuration)
         processDetails.recordReload()
     }
