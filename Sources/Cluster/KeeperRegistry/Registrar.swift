@@ -116,7 +116,7 @@ package final class Registrar: Sendable {
 
         await withDiscardingTaskGroup { group in
             group.addTask {
-                while await Task.pause(for: Self.pollPeriod) {
+                while await Task.pause(untilNext: Self.pollPeriod) {
                     await self.saveRecords()
                     await self.synchronize()
                 }

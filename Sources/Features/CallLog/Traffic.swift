@@ -59,7 +59,7 @@ package final class Traffic: Sendable {
         async let sharing: Void = shareBudgets(in: directory, alarms: board)
         var writer = TrafficWriter(store: store, keyring: keyring, recorder: recorder, logger: logger)
         var monitor = TrafficMonitor(node: node, store: store, keyring: keyring, usageReader: usageReader)
-        while await Task.pause(for: Self.period) {
+        while await Task.pause(untilNext: Self.period) {
             let calls = await writer.flush()
             reportKeyUses(writer.hasSavedKeyUses)
             let alarms = await monitor.alarms(
@@ -92,7 +92,7 @@ package final class Traffic: Sendable {
         }
         repeat {
             await share()
-        } while await Task.pause(for: Self.period)
+        } while await Task.pause(untilNext: Self.period)
         await share()
     }
 

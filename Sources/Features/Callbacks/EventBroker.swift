@@ -212,7 +212,7 @@ package final class EventBroker: Sendable {
             if isInUse {
                 await work()
             }
-        } while await Task.pause(for: Self.roundPeriod)
+        } while await Task.pause(untilNext: Self.roundPeriod)
     }
 
     private func refreshBacklog() async {

@@ -36,7 +36,7 @@ final class PeerPuller: Sendable {
     /// Runs until the task is cancelled.
     func run() async {
         await withDiscardingTaskGroup { group in
-            while await Task.pause(for: Self.period) {
+            while await Task.pause(untilNext: Self.period) {
                 for peer in respondingPeers {
                     guard let digest = peer.registryDigest, claimPull(from: peer.name, with: digest) else { continue }
                     group.addTask {

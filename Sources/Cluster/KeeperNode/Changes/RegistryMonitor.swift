@@ -31,6 +31,6 @@ struct RegistryMonitor: Sendable {
             }
 
             board.set(failures.map { $0.alarm(on: node.me.name) }, from: "registry")
-        } while await Task.pause(for: Self.period)
+        } while await Task.pause(untilNext: Self.period)
     }
 }

@@ -29,6 +29,8 @@ final class MemberMonitor: Sendable {
     private let membership: Mutex<Membership>
     /// The roster that was last saved on the disk.
     private let saved = Mutex<Roster?>(nil)
+    /// The store's copy as it was last read. It rarely changes, and holds the backlogs, which take long to decode.
+    private let lastRead = Mutex((json: [UInt8](), roster: Roster()))
     private let alarms = Mutex(MemberAlarms())
     /// The roster that the core has.
     private let published = Mutex<Roster?>(nil)
@@ -59,7 +61,7 @@ final class MemberMonitor: Sendable {
     func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask {
-                repeat { await self.synchronize() } while await Task.pause(for: Self.period)
+                repeat { await self.synchronize() } while await Task.pause(untilNext: Self.period)
             }
             for await job in jobs.stream {
                 await job()
@@ -138,7 +140,7 @@ final class MemberMonitor: Sendable {
         do {
             for _ in 1...Self.maxAttempts {
                 let reading = try await store.read()
-                let stored = Self.decode(reading.contents)
+                let stored = roster(in: reading)
                 membership.withLock { membership in
                     membership.roster.merge(stored)
                     membership.storeOffset = reading.time - clock.now
@@ -188,6 +190,15 @@ final class MemberMonitor: Sendable {
         guard roster != saved.withLock({ $0 }) else { return }
         if await store.file.write(JSON.encode(roster)) {
             saved.withLock { $0 = roster }
+        }
+    }
+
+    private func roster(in reading: RosterStore.Reading) -> Roster {
+        lastRead.withLock { last in
+            if last.json != reading.contents {
+                last = (reading.contents, Self.decode(reading.contents))
+            }
+            return last.roster
         }
     }
 

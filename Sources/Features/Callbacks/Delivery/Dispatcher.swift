@@ -100,7 +100,7 @@ final class Dispatcher: Sendable {
     func run(_ source: Lane.Source, isPolling: () -> Bool, duty: @escaping @Sendable () -> DeliveryDuty) async {
         await withDiscardingTaskGroup { group in
             var shortlist = Shortlist(directory: directory.value)
-            while await Task.pause(for: Lane.pollPeriod) {
+            while await Task.pause(untilNext: Lane.pollPeriod) {
                 let due = isPolling() ? await poll(source) : DueQueues()
                 state.withLock { $0.due[source] = due }
                 update(&shortlist, with: due, in: source)

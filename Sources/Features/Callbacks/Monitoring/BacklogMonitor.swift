@@ -24,7 +24,7 @@ final class BacklogMonitor: Sendable {
     }
 
     /// A refresh visits every queue, so it runs less often the more there are.
-    private static let periodPerQueue = Duration.milliseconds(10)
+    private static let periodPerQueue = Duration.milliseconds(30)
     private static let maxPeriod = Duration.seconds(30)
 
     private let host: any NodeAPI

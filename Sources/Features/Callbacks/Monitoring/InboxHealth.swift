@@ -40,12 +40,12 @@ struct InboxHealth: Sendable {
                 }
                 host.recordDiskCheck(isWritable: await store.testDisk())
             }
-        } while await Task.pause(for: Self.period)
+        } while await Task.pause(untilNext: Self.period)
     }
 
     /// Updates the alarms every second until the task is cancelled.
     func monitorAlarms() async {
-        while await Task.pause(for: Self.period) {
+        while await Task.pause(untilNext: Self.period) {
             postAlarms()
         }
     }

@@ -58,7 +58,7 @@ package final class RequestRecorder: Sendable {
 
     /// Processes batches until the task is cancelled.
     func run() async {
-        while await Task.pause(for: Self.period) {
+        while await Task.pause(untilNext: Self.period) {
             flush()
         }
         flush()
