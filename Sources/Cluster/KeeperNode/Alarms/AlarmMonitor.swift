@@ -62,6 +62,7 @@ final class AlarmMonitor: Sendable {
         var settings = directory.value.configuration.alarms
         var logged: Set<Alarm.Subject> = []
         var saved = notifier.withLock { $0.log }
+        await file.reencrypt()
 
         while await Task.pause(for: Notifier.checkPeriod) {
             if directory.value.configuration.alarms != settings {

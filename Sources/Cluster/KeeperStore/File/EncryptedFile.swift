@@ -22,6 +22,14 @@ package struct EncryptedFile: Sendable {
         return keyring.decrypt([UInt8](encrypted), context: name) ?? []
     }
 
+    /// Tries to move the file to the primary secret, if there is a secondary one.
+    package func reencrypt() async {
+        guard keyring.secondary != nil else { return }
+        let contents = read()
+        guard !contents.isEmpty else { return }
+        _ = await write(contents)
+    }
+
     /// Replaces the file, and returns whether that succeeded within two seconds.
     package func write(_ contents: [UInt8]) async -> Bool {
         let encrypted = Data(keyring.encrypt(contents, context: name))
