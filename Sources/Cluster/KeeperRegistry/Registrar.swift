@@ -167,7 +167,7 @@ package final class Registrar: Sendable {
         await enqueue { await $0.audit(records) }
     }
 
-    /// Adds the changes from the history of format 1 to the audit trail, unless it has them already.
+    /// Adds records that have a time of their own to the audit trail, unless it has them already.
     package func importRecords(_ records: [HistoryEntry]) async {
         guard !records.isEmpty else { return }
         let entries = records.map(RegistryEntry.init(importing:))

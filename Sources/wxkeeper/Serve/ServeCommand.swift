@@ -18,10 +18,10 @@ struct ServeCommand: AsyncParsableCommand {
         abstract: Localized(en: "Run a node in the foreground.", zh: "在前台运行一个节点。").translated,
         discussion: Localized(
             en: """
-                SIGHUP reloads apps, clients and certificates. SIGTERM transfers leadership and shuts down gracefully. \
-                A second SIGTERM exits immediately.
+                SIGHUP reloads apps, clients, alarms and certificates. SIGTERM transfers leadership and shuts down \
+                gracefully. A second SIGTERM exits immediately.
                 """,
-            zh: "SIGHUP：重新加载应用、客户端和证书。SIGTERM：交接后退出；再发一次则立即退出。"
+            zh: "SIGHUP：重新加载应用、客户端、告警和证书。SIGTERM：交接后退出；再发一次则立即退出。"
         ).translated
     )
 
