@@ -205,7 +205,9 @@ struct ChangePlanner {
         }
 
         let app = settings.app(id: id)
-        if let previous, app == previous.settings?.app(id: id) { return idle(.editedApp(id, keys: [])) }
+        if let old = previous?.settings, app == old.app(id: id), settings.ownSubscriberKeys == old.ownSubscriberKeys {
+            return idle(.editedApp(id, keys: []))
+        }
 
         let subscribers = SubscriberChanges(from: directory.app(id: id.rawValue), to: app)
         var stored = RegistryEntry.Stored(header: nextDefinitionHeader, settings: settings)
@@ -313,5 +315,17 @@ struct ChangePlanner {
         let old = members(of: previous.settings)
         let new = members(of: settings)
         return Set(old.keys).union(new.keys).filter { old[$0] != new[$0] }.sorted()
+    }
+}
+
+extension JSONValue {
+    /// For each of an app's subscribers, which keys it has of its own.
+    ///
+    /// An `App` does not show this while they equal the app's, but it decides what a change of the app's keys affects.
+    fileprivate var ownSubscriberKeys: [[String]] {
+        let subscribers = self[at: ["callback", "subscribers"]]?.items ?? []
+        return subscribers.map { subscriber in
+            ["token", "aes-key"].filter { subscriber.members[$0, default: .null] != .null }
+        }
     }
 }

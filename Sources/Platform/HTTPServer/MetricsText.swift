@@ -1,5 +1,6 @@
 package import Basics
 package import KeeperConfiguration
+import KeeperCore
 
 /// A component that has its own metrics.
 package protocol MetricsSource: Sendable {
@@ -26,7 +27,7 @@ package struct MetricsText {
 
     package private(set) var text = ""
 
-    /// A source must leave out its samples about other apps and clients.
+    /// Samples with an `app` or `client` label outside it are left out.
     package let scope: Scope
 
     package init(scope: Scope = .everything) {
@@ -35,7 +36,7 @@ package struct MetricsText {
 
     package mutating func add(_ name: String, _ help: String, samples: [Sample]) {
         writeHeader(name, help, type: name.hasSuffix("_total") ? "counter" : "gauge")
-        for sample in samples {
+        for sample in samples where isInScope(sample) {
             write(name, sample)
         }
     }
@@ -84,6 +85,18 @@ package struct MetricsText {
         write("\(name)_bucket", Sample(["le": "+Inf"], histogram.count))
         write("\(name)_sum", Sample([:], histogram.sum.inSeconds))
         write("\(name)_count", Sample([:], histogram.count))
+    }
+
+    private func isInScope(_ sample: Sample) -> Bool {
+        scope.isEverything
+            || sample.labels.allSatisfy { label, value in
+                switch label {
+                // A ticket's label is `APPID#TYPE`.
+                case "app": scope.includes(AppID(String(value.prefix { $0 != "#" })))
+                case "client": scope.owns(client: value)
+                default: true
+                }
+            }
     }
 
     private mutating func writeHeader(_ name: String, _ help: String, type: String) {

@@ -30,6 +30,17 @@ import Testing
         #expect(change.summary == .editedClient("shop", keys: ["from", "limits"]))
     }
 
+    @Test mutating func `a subscriber that is given its app's token keeps it when the app's changes`() throws {
+        let own = #"{"id":"bot","url":"http://10.0.0.9","token":"abc"}"#
+        try fixture.make(.subscribe("wxnew", #"{"id":"bot","url":"http://10.0.0.9"}"#))
+
+        #expect(try !fixture.make(.subscribe("wxnew", own)).isIdle)
+        #expect(try fixture.make(.subscribe("wxnew", own)).isIdle)
+
+        try fixture.make(.putApp("wxnew", #"{"callback":{"token":"next"}}"#))
+        #expect(fixture.directory.app(id: "wxnew")?.subscribers.map(\.token) == [Secret("abc")])
+    }
+
     @Test mutating func `an invalid change reports all its errors and changes nothing`() throws {
         let json = #"{"apps":["wxnone"],"can":["read","reed"],"form":[],"id":"other","key":"my-very-own-key-0123"}"#
 
