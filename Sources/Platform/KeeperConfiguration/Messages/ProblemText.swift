@@ -190,6 +190,11 @@ extension ProblemText {
         zh: "已忽略：变量名是小写，或者带上了 `export`、空格或 .env 文件的 BOM；请写成“变量名=值”，并保存为不带 BOM 的 UTF-8"
     )
 
+    static let lookalikeInVariable = ProblemText(
+        en: "the value has a full-width or invisible character. If that is a mistake, type it again in ASCII",
+        zh: "值里有全角字符或不可见字符；如果是误输入，请改用半角字符"
+    )
+
     static let fileVariable = ProblemText(
         en: "…_FILE variables are not supported (ignored). Write { file: PATH } in the configuration file",
         zh: "不支持 …_FILE 形式的环境变量，已忽略；请在配置文件里写 { file: 路径 }"

@@ -41,7 +41,9 @@ extension Reader {
 
         // Chinese text, such as an app's name, has full-width punctuation on purpose.
         let isChinese = value.unicodeScalars.contains(where: \.properties.isUnifiedIdeograph)
-        return isChinese ? nil : Lookalikes.first(in: value)
+        guard !isChinese, Lookalikes.first(in: value) != nil else { return nil }
+        // The value may have a password in it, so do not say which character it is.
+        return .lookalikeInVariable
     }
 
     private static func hint(aboutUnknown name: String, known: [String]) -> ProblemText {
