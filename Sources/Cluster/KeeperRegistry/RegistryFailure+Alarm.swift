@@ -102,26 +102,27 @@ extension Message {
 
     private static let adviceForCluster = Localized(
         en: """
-            if cluster.secret or cluster.name has changed, set cluster.secondary-secret to the old secret. Otherwise, \
-            restore the file from a backup. As a last resort, move the file elsewhere. Its apps are then lost and \
-            revoked keys become valid again, unless another node has a copy
+            if cluster.secret or cluster.name has changed, set cluster.secondary-secret to the old secret. Otherwise \
+            the file is damaged, so restore it from a backup. As a last resort, move the file elsewhere. Its apps are \
+            then lost and revoked keys become valid again, unless another node has a copy
             """,
         zh: """
-            如果改过 cluster.secret 或 cluster.name，请把原来的密钥填入 cluster.secondary-secret；否则请从备份恢复。\
+            如果改过 cluster.secret 或 cluster.name，请把原来的密钥填入 cluster.secondary-secret；否则是文件已损坏，请从备份恢复。\
             实在无法恢复时可以移走该文件；如果没有其他节点可供同步，其中的应用会丢失，已吊销的密钥会恢复有效
             """
     )
 
     private static let adviceForSingleNode = Localized(
         en: """
-            put the secret that encrypted it in a file named secondary-secret in the same directory. That is the \
-            previous file named secret, or cluster.secret if this node has left a cluster. Otherwise, restore the \
-            directory from a backup. As a last resort, move the file elsewhere. Its apps are then lost and revoked \
-            keys become valid again
+            if the secret has changed, put the old one in a file named secondary-secret in the same directory. That \
+            is the previous file named secret, or cluster.secret if this node has left a cluster. Otherwise the file \
+            is damaged, so restore the directory from a backup. As a last resort, move the file elsewhere. Its apps \
+            are then lost and revoked keys become valid again
             """,
         zh: """
-            请把加密它的密钥（原来的 secret 文件；从集群改为单节点时是 cluster.secret）保存到同一目录下的 \
-            secondary-secret 文件，或从备份恢复整个目录。实在无法恢复时可以移走该文件，但其中的应用会丢失，已吊销的密钥会恢复有效
+            如果换过密钥，请把原来的密钥（原来的 secret 文件；从集群改为单节点时是 cluster.secret）保存到同一目录下的 \
+            secondary-secret 文件；否则是文件已损坏，请从备份恢复整个目录。\
+            实在无法恢复时可以移走该文件，但其中的应用会丢失，已吊销的密钥会恢复有效
             """
     )
 }

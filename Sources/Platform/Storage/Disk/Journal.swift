@@ -92,13 +92,19 @@ package final class Journal: Sendable {
         let current = header.withLock { $0.take() }
         let part = Self.prefixedWithLength(change)
 
-        let next: Header
         if canAppend, let current, current.end + Int64(part.count) <= current.fileSize {
-            next = try append(part, after: current)
-        } else {
-            next = try open(with: snapshot())
+            let next = try append(part, after: current)
+            return header.withLock { $0 = next }
         }
-        header.withLock { $0 = next }
+
+        let snapshot = snapshot()
+        do {
+            let first = try open(with: snapshot)
+            header.withLock { $0 = first }
+        } catch  where error == .rejected(.file(.diskFull, path: path)) {
+            // A closed file needs less than half the space.
+            try replace(with: snapshot)
+        }
     }
 
     /// Replaces the file atomically with a closed one.

@@ -127,7 +127,8 @@ import WeChatSimulator
             try await machine.run("wxkeeper client revoke default").checked()
             await node.kill()
 
-            let start = try await machine.run("echo >>.local/state/wxkeeper/registry; wxkeeper serve --config a.yaml")
+            try await machine.run("truncate --size 100 .local/state/wxkeeper/registry").checked()
+            let start = try await machine.run("wxkeeper serve --config a.yaml")
 
             #expect(start.terminationStatus == .exited(78))
             #expect(start.errors.contains("wxkeeper/registry"))

@@ -28,6 +28,20 @@ import WeChatSimulator
         }
     }
 
+    @Test(.enabled("needs user namespaces") { await canUnshare() })
+    func `a single node saves tokens and changes on a disk that has no room for a journal`() async throws {
+        try await Machine.with { machine in
+            try machine.configure(adminSection)
+            try await machine.serve(
+                "PROGRAM=wxkeeper SIZE=60k FOLDER=state WXKEEPER_STATE=state with_small_disk.sh serve --config a.yaml"
+            )
+
+            let result = try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper client add shop --apps all")
+
+            #expect(result.terminationStatus == .exited(0), "\(result.errors)")
+        }
+    }
+
     @Test func `a second node cannot use the same state directory`() async throws {
         try await withClusterNode { machine, _ in
             try await machine.serve()

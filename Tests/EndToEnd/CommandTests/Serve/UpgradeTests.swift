@@ -47,7 +47,9 @@ import Testing
                     + "\(asAdmin) client add late --apps all"
             )
             node.send(.terminate)
-            wasKilled = try await node.ended() != .exited(0)
+            let status = try await node.ended()
+            wasKilled = status == .signaled(ChildProcess.Signal.kill.rawValue)
+            #expect(wasKilled || status == .exited(0))
 
             try await machine.serveSample("WXKEEPER_NODE_ID=old")
             try await machine.expectClients()
