@@ -46,6 +46,7 @@ package final class NodeService: Sendable {
     private let peers: PeerClient
     private let table: ReadTable
     private let reporter: Reporter
+    private let logger: Logger
     private let historyWriter: HistoryWriter
     private let historyReader: HistoryReader
     private let mirrors: MirrorWriter
@@ -74,6 +75,7 @@ package final class NodeService: Sendable {
         let configuration = initial.directory.configuration
         self.keyring = keyring
         self.store = store
+        self.logger = logger
         self.registrar = registrar
         name = configuration.node.id
         schedule = configuration.schedule
@@ -82,7 +84,7 @@ package final class NodeService: Sendable {
 
         let node = Self.makeNode(configuration, file: initial.registry.file)
         let isSingleNode = configuration.cluster == nil
-        directory = CurrentDirectory(initial.directory) { registrar.state.registry.tenures }
+        directory = CurrentDirectory(initial.directory) { registrar.tenures }
         table = ReadTable(node.snapshot, overlap: schedule.overlap, clock: clock)
         table.describe(initial.directory)
 
@@ -194,7 +196,9 @@ package final class NodeService: Sendable {
             await withTaskExecutorPreference(thread) { await runLoop() }
 
             await withTimeout(Self.historyFlushTimeout) { await self.historyWriter.flush() }
-            await registrar.close()
+            if let error = await registrar.close() {
+                logger.log(error.diskMessage)
+            }
             group.cancelAll()
         }
     }
@@ -213,7 +217,8 @@ package final class NodeService: Sendable {
         }
         // Even if Redis works, a peer may have a revocation that it could not write there.
         await puller.pullAtStart()
-        await fileAuditor.audit(registrar.state.registry.file.configuration, storeTime: memberMonitor.storeTime)
+        let file = registrar.state.registry.file.configuration
+        await fileAuditor.audit(file, storeTime: memberMonitor.storeTime, store: registrar.importRecords)
     }
 
     /// Releases the lease permanently, and waits up to `callWindow` plus two seconds for open calls.
@@ -239,8 +244,9 @@ package final class NodeService: Sendable {
 
     /// Replaces the file's apps and clients, and returns once reads show the change.
     package func reload(_ configuration: Configuration) async {
-        await fileAuditor.audit(configuration, storeTime: memberMonitor.storeTime)
-        await registrar.reload(configuration)
+        await fileAuditor.audit(configuration, storeTime: memberMonitor.storeTime) { records in
+            await registrar.reload(configuration, recording: records)
+        }
         processDetails.recordReload()
     }
 

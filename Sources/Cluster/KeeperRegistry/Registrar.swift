@@ -30,6 +30,9 @@ package final class Registrar: Sendable {
         /// Whether a change that only removes access is likely to succeed on this node.
         package var acceptsRevocations: Bool { diskError == nil && (storeError == nil || registry.hasSynchronized) }
 
+        /// Whether the local copy has every entry.
+        package var isOnDisk: Bool { diskError == nil && registry.hasSynchronized }
+
         mutating func rebuild() {
             directory = registry.makeDirectory()
             entryFailures = registry.failures
@@ -42,6 +45,7 @@ package final class Registrar: Sendable {
         package let file: Directory
         /// The apps that were added, edited or removed, or nil after a reload, which may have changed any app.
         package let changedApps: Set<AppID>?
+        let tenures: Tenures
     }
 
     /// A change that is on this node's disk and in effect here.
@@ -69,6 +73,7 @@ package final class Registrar: Sendable {
     /// `run` moves the replica out of here.
     private let unstartedReplica: Mutex<Replica?>
     private let latestState: Mutex<State>
+    private let latestTenures: Mutex<Tenures>
     /// The audit records that wait for the next poll.
     private let pendingRecords = Mutex<[HistoryEntry]>([])
     private let repeats = Mutex(RepeatFilter())
@@ -100,10 +105,14 @@ package final class Registrar: Sendable {
         }
 
         latestState = Mutex(replica.state)
+        latestTenures = Mutex(replica.state.registry.tenures)
         unstartedReplica = Mutex(replica)
     }
 
     package var state: State { latestState.withLock { $0 } }
+
+    /// Unlike `state`, these are never older than the directory that is in effect.
+    package var tenures: Tenures { latestTenures.withLock { $0 } }
 
     /// Runs until the task is cancelled.
     ///
@@ -112,7 +121,10 @@ package final class Registrar: Sendable {
     /// A change has taken effect when `apply` returns.
     package func run(apply: @escaping @Sendable (Update) async -> Void) async {
         guard var replica = unstartedReplica.withLock({ $0.take() }) else { return }
-        replica.apply = apply
+        replica.apply = { update in
+            self.latestTenures.withLock { $0 = update.tenures }
+            await apply(update)
+        }
 
         await withDiscardingTaskGroup { group in
             group.addTask {
@@ -127,11 +139,11 @@ package final class Registrar: Sendable {
         }
     }
 
-    /// Leaves the local copy as one snapshot.
+    /// Leaves the local copy as one snapshot from now on, or returns why it could not.
     ///
     /// Call this just before `run` is cancelled.
-    package func close() async {
-        await enqueue { await $0.close() }
+    package func close() async -> StoreError? {
+        await enqueue { await $0.close() } ?? nil
     }
 
     /// Applies the changes that are currently in the store.
@@ -175,8 +187,13 @@ package final class Registrar: Sendable {
     }
 
     /// Replaces the apps and clients that come from the configuration file.
-    package func reload(_ file: Configuration) async {
-        await enqueue { await $0.reload(file) }
+    ///
+    /// - Parameters:
+    ///   - file: The new configuration.
+    ///   - records: See `importRecords`. They take effect together with the file.
+    package func reload(_ file: Configuration, recording records: [HistoryEntry] = []) async {
+        let entries = records.map(RegistryEntry.init(importing:))
+        await enqueue { await $0.reload(file, with: entries) }
     }
 
     /// Returns the change that `commit` would make now, without making it.
@@ -248,6 +265,7 @@ package final class Registrar: Sendable {
             let queued = jobs.continuation.yield { replica in
                 let value = await work(&replica)
                 self.latestState.withLock { [state = replica.state] in $0 = state }
+                self.latestTenures.withLock { [tenures = replica.state.registry.tenures] in $0 = tenures }
                 continuation.resume(returning: value)
             }
             if case .terminated = queued {

@@ -25,6 +25,8 @@ package struct Registry: Sendable {
     /// The names of the `replacement` entries, by the digest of the key that they replace.
     private(set) var replacements: [String: Set<RegistryEntry.Name>] = [:]
     private(set) var trail = AuditTrail()
+    /// The sections that record handovers of names, until they are full.
+    private var sectionsWithAllHandovers: Set<AuditTrail.Section> = [.changes, .fileEdits]
     /// Sessions and callback keys that expired before this Unix time need no entry.
     private var horizon = 0
 
@@ -50,9 +52,21 @@ package struct Registry: Sendable {
             replacements[replacement.replaces, default: []].insert(name)
         }
         if case .audit(let record) = entry.content {
-            tenures.apply(record)
+            updateTenures(with: record)
         }
         return true
+    }
+
+    private mutating func updateTenures(with record: HistoryEntry) {
+        tenures.apply(record)
+
+        // A full section may have lost the record of a handover. From now on, we see each one before it is deleted.
+        guard let section = AuditTrail.Section(of: record), sectionsWithAllHandovers.contains(section) else { return }
+        guard let id = trail.oldest(inFull: section), case .audit(let oldest)? = entries[.audit(id: id)]?.content else {
+            return
+        }
+        tenures.beginAll(at: Int(oldest.atMs))
+        sectionsWithAllHandovers.remove(section)
     }
 
     /// Deletes the oldest audit record if a new entry needs its place, or returns false if that entry is the oldest.

@@ -29,6 +29,7 @@ struct Replica: Sendable {
     private var needsRewriting: Bool
     private var hasCopy: Bool
     private var hasAppended = false
+    private var isClosed = false
     private var hasEverMissedStore = false
     private var nextDiskAttempt = ContinuousClock.now
     /// Nil if the `CallbackKeysFile` is up to date.
@@ -73,7 +74,8 @@ struct Replica: Sendable {
         await adopt(state.registry.entries(recording: records, versionID: .random(in: 0 ... .max)))
     }
 
-    mutating func reload(_ file: Configuration) async {
+    mutating func reload(_ file: Configuration, with entries: [RegistryEntry]) async {
+        unsaved.formUnion(merge(entries))
         let formerKeys = state.registry.fileCallbackKeys
         state.registry.setFile(file)
         await publishFile(replacing: formerKeys)
@@ -116,10 +118,19 @@ struct Replica: Sendable {
         }
     }
 
-    /// Drops the superseded and deleted entries from the copy.
-    func close() async {
-        guard hasAppended else { return }
-        try? await copy.close(with: state.registry.records)
+    /// Drops the superseded entries from the copy, and stops appending to it.
+    mutating func close() async -> StoreError? {
+        isClosed = true
+        do {
+            if needsSaving {
+                try await save(state.registry, changed: unsaved)
+            } else if hasAppended {
+                try await copy.close(with: state.registry.records)
+            }
+            return nil
+        } catch {
+            return error
+        }
     }
 
     private mutating func saveIfDue() async {
@@ -293,12 +304,18 @@ struct Replica: Sendable {
 
     private mutating func publish(changedApps: Set<AppID>?) async {
         state.rebuild()
-        await apply(Registrar.Update(directory: state.directory, file: state.registry.file, changedApps: changedApps))
+        let update = Registrar.Update(
+            directory: state.directory,
+            file: state.registry.file,
+            changedApps: changedApps,
+            tenures: state.registry.tenures
+        )
+        await apply(update)
     }
 
     private mutating func save(_ registry: Registry, changed: Set<RegistryEntry.Name>) async throws(StoreError) {
         let records = changed.compactMap { registry.entries[$0]?.json }
-        let canAppend = !needsRewriting && !records.isEmpty
+        let canAppend = !needsRewriting && !isClosed && !records.isEmpty
         needsRewriting = true
         if canAppend {
             hasAppended = true

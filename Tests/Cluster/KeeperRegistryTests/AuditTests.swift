@@ -85,6 +85,32 @@ import Testing
         #expect(node.registry.auditRecords.count { $0.kind == .change } == 1)
     }
 
+    @Test mutating func `edits of the file do not push out changes`() throws {
+        let change = ChangeRequest.revoke("shop").record(of: .revokedClient("shop"))
+        record([change])
+
+        var edit = change
+        edit.client = HistoryEntry.fileAuthor
+        record(Array(repeating: edit, count: Registry.maxAuditedChanges))
+
+        #expect(node.registry.auditRecords.contains(change))
+    }
+
+    @Test mutating func `a handover whose record has been deleted still hides the earlier holder`() throws {
+        let changes = (0...Registry.maxAuditedChanges).map { number in
+            var change = ChangeRequest.revoke("shop").record(of: .revokedClient(number == 0 ? "first" : "other"))
+            change.atMs = 1000 + Int64(number)
+            return change
+        }
+        record(changes)
+
+        var restarted = try TestRegistry()
+        restarted.merge(Array(node.registry.entries.values))
+
+        #expect(!restarted.registry.auditRecords.contains(changes[0]))
+        #expect(restarted.registry.tenures.start(of: .client("first")) == 1001)
+    }
+
     @Test mutating func `a full trail takes a record from a node whose clock is behind`() throws {
         record((1001...3000).map(login))
 

@@ -307,8 +307,11 @@ extension Registrar.State {
                 let entryCount = registrar.state.registry.entries.count
                 #expect(try copy.read().records.count == entryCount + 1)
 
-                await registrar.close()
+                #expect(await registrar.close() == nil)
                 #expect(try copy.read().records.count == entryCount)
+                #expect(try copy.read().isOpen == false)
+
+                _ = try await registrar.commit(.putClient("late"))
                 #expect(try copy.read().isOpen == false)
             }
         }

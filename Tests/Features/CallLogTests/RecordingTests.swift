@@ -1,5 +1,6 @@
 import Basics
 import FoundationEssentials
+import KeeperConfiguration
 import KeeperCore
 import TestSupport
 import Testing
@@ -169,6 +170,24 @@ import Testing
             recorder.recordUse(ofKey: [1], from: .unspecified)
             #expect(recorder.take().keyUses.count == expectedCount)
         }
+    }
+
+    @Test(arguments: [(500, true), (2000, false)])
+    func `a team does not see a call that began before it got the app's name`(milliseconds: Int, isSeen: Bool) throws {
+        let yaml = """
+            apps: [{ appid: hr, kind: wecom, corpid: wwours, secret: { value: the-secret-of-the-app } }]
+            clients: [{ id: team, key: { value: the-key-of-the-team-0123456789 }, apps: [hr], can: [observe] }]
+            """
+        let directory = Directory(try Configuration(yaml: yaml))
+        var tenures = Tenures()
+        tenures.begin(.app(AppID("hr")), at: noon.unixMilliseconds)
+        var filter = CallFilter()
+        filter.scope = Scope(of: try #require(directory.client(id: "team")), in: directory, tenures: tenures)
+
+        var call = CallRecord(at: noon + 1, client: "shop", app: "hr", path: "/a")
+        call.milliseconds = milliseconds
+
+        #expect(filter.matches(call) == isSeen)
     }
 
     @Test func `searching for WeChat's full errmsg matches the rid in it`() {

@@ -10,8 +10,6 @@ import Synchronization
 ///
 /// Each node does this when it gets the new file, so the next tenure begins with the last of them.
 final class FileAuditor: Sendable {
-    private static let author = "(file)"
-
     private let registrar: Registrar
     private let reporter: Reporter
     /// Keeps `holders`, because the configuration may be edited while the node is stopped.
@@ -28,8 +26,8 @@ final class FileAuditor: Sendable {
 
     /// Compares a file with the previous one.
     ///
-    /// Call this before the node serves the file's clients.
-    func audit(_ file: Configuration, storeTime: Instant) async {
+    /// - Parameter store: Adds the records to the registry, before the node serves the file's clients.
+    func audit(_ file: Configuration, storeTime: Instant, store: ([HistoryEntry]) async -> Void) async {
         let current = FileHolders(file)
         let former = holders.withLock { exchange(&$0, with: current) }
         // Calls have the time of the node, and the history has that of the store.
@@ -37,8 +35,8 @@ final class FileAuditor: Sendable {
 
         let records = current.changes(since: former ?? current).map { change in
             var record = HistoryEntry(
-                .changed(change, by: Self.author),
-                by: HistoryEntry.Author(client: Self.author, address: nil),
+                .changed(change, by: HistoryEntry.fileAuthor),
+                by: HistoryEntry.Author(client: HistoryEntry.fileAuthor, address: nil),
                 app: change.app.map { CredentialID($0) }
             )
             record.node = file.node.id.rawValue
@@ -46,8 +44,10 @@ final class FileAuditor: Sendable {
             return record
         }
         records.forEach(reporter.audit)
-        await registrar.importRecords(records)
-        // If this fails, the next start repeats the records, which only hides more.
+        await store(records)
+
+        // Until `saved` has the new holders, the next start repeats the records, which only hides more.
+        guard records.isEmpty || registrar.state.isOnDisk else { return }
         _ = await saved.write(JSON.encode(current))
     }
 }

@@ -1,4 +1,5 @@
 import KeeperCore
+import KeeperRegistry
 import Localization
 
 extension DirectoryChange {
@@ -21,6 +22,11 @@ extension DirectoryChange {
             Localized(
                 en: "\(author) rotated the key for client \(id) with a grace period of \(grace)",
                 zh: "\(author) 更换了客户端 \(id) 的密钥，旧密钥 \(grace)后失效"
+            )
+        case .revokedClient(let id) where author == HistoryEntry.fileAuthor:
+            Localized(
+                en: "client \(id) was removed from the file, which does not revoke its keys",
+                zh: "客户端 \(id) 已从配置文件中删除，但它的密钥并未吊销"
             )
         case .revokedClient(let id):
             Localized(en: "\(author) revoked client \(id)", zh: "\(author) 吊销了客户端 \(id)")

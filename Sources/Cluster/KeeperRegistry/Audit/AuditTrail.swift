@@ -1,4 +1,5 @@
 import HeapModule
+import KeeperCore
 
 /// Decides which audit entries the registry keeps: the newest of each section.
 ///
@@ -6,11 +7,12 @@ import HeapModule
 struct AuditTrail: Sendable {
     /// Each has its own limit, so that a client that can only log in cannot push out an admin's changes.
     enum Section: Sendable {
-        case changes, operations, logins
+        case changes, fileEdits, operations, logins
 
         /// Returns nil for an event that no client or operator has caused.
         init?(of record: HistoryEntry) {
             switch record.kind {
+            case .change where record.client == HistoryEntry.fileAuthor: self = .fileEdits
             case .change, .secretRotation: self = .changes
             case .operatorRequest: self = .operations
             case .login: self = .logins
@@ -19,7 +21,12 @@ struct AuditTrail: Sendable {
             }
         }
 
-        var capacity: Int { self == .changes ? Registry.maxAuditedChanges : 2000 }
+        var capacity: Int {
+            switch self {
+            case .changes, .fileEdits: Registry.maxAuditedChanges
+            case .operations, .logins: 2000
+            }
+        }
     }
 
     private struct Position: Comparable {
@@ -35,6 +42,12 @@ struct AuditTrail: Sendable {
 
     /// The highest version counter, or zero if there are no entries.
     var lastCounter: Int { sections.values.compactMap(\.max?.counter).max() ?? 0 }
+
+    /// The id of a section's oldest entry, or nil if the section has room, and so cannot have lost an older one.
+    func oldest(inFull section: Section) -> String? {
+        guard let positions = sections[section], positions.count == section.capacity else { return nil }
+        return positions.min?.id
+    }
 
     /// Adds a new entry, and returns the id of the one that no longer fits, which may be the same.
     mutating func add(id: String, counter: Int, to section: Section) -> String? {

@@ -21,6 +21,9 @@ extension Tenures {
             begin(.app(id), at: afterDetails)
         case .revokedClient(let id):
             begin(.client(id), at: afterDetails)
+        case .addedApp(let id):
+            // Other nodes go on serving a removed app until they learn of it.
+            begin(.app(id), at: time)
         case .addedClient(let id):
             begin(.client(id), at: time)
         case .editedClient(let id, let keys) where (keys + settings).contains("apps"):
@@ -29,4 +32,9 @@ extension Tenures {
             break
         }
     }
+}
+
+extension HistoryEntry {
+    /// The author of the records about edits to a configuration file. No client can have this id.
+    package static let fileAuthor = "(file)"
 }

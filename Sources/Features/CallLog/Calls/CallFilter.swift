@@ -29,7 +29,9 @@ package struct CallFilter: Sendable {
     }
 
     func matches(_ call: CallRecord) -> Bool {
-        guard scope.includes(requestBy: call.client, for: call.app, at: call.at.unixMilliseconds) else { return false }
+        // A call belongs to the team that began it, even if its app has changed hands before the response.
+        let start = call.startedAt.unixMilliseconds
+        guard scope.includes(requestBy: call.client, for: call.app, at: start) else { return false }
         if let client, !client.hasSameBytes(as: call.client) { return false }
         if let app, !app.hasSameBytes(as: call.app) { return false }
         if let errcode, errcode != call.errcode { return false }
