@@ -29,7 +29,9 @@ final class MemberMonitor: Sendable {
     private let membership: Mutex<Membership>
     /// The roster that was last saved on the disk.
     private let saved = Mutex<Roster?>(nil)
-    /// The store's copy as it was last read. It rarely changes, and holds the backlogs, which take long to decode.
+    /// The store's copy as it was last read.
+    ///
+    /// It rarely changes, and holds the backlogs, which take long to decode.
     private let lastRead = Mutex((json: [UInt8](), roster: Roster()))
     private let alarms = Mutex(MemberAlarms())
     /// The roster that the core has.

@@ -35,6 +35,8 @@ extension Tenures {
 }
 
 extension HistoryEntry {
-    /// The author of the records about edits to a configuration file. No client can have this id.
+    /// The author of the records about edits to a configuration file.
+    ///
+    /// No client can have this id.
     package static let fileAuthor = "(file)"
 }
