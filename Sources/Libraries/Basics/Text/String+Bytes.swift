@@ -20,16 +20,6 @@ extension String {
         }
         return true
     }
-
-    /// Like `utf8.elementsEqual` for a string with as many bytes, but several times faster.
-    @inlinable func bytesMatch(_ other: String, by areEqual: (UInt8, UInt8) -> Bool) -> Bool {
-        let bytes = utf8.span
-        let otherBytes = other.utf8.span
-        for index in bytes.indices where !areEqual(bytes[index], otherBytes[index]) {
-            return false
-        }
-        return true
-    }
 }
 
 extension StringProtocol {
@@ -37,13 +27,13 @@ extension StringProtocol {
     ///
     /// In contrast, `==` treats the Kelvin sign as equal to K.
     @inlinable package func hasSameBytes(as other: some StringProtocol) -> Bool {
-        utf8.count == other.utf8.count && String(self).bytesMatch(String(other), by: ==)
+        utf8.count == other.utf8.count && utf8.elementsEqual(other.utf8)
     }
 
     /// Whether both strings consist of the same bytes, ignoring the case of ASCII letters.
     @inlinable package func equalsIgnoringCase(_ other: some StringProtocol) -> Bool {
         guard utf8.count == other.utf8.count else { return false }
-        return String(self).bytesMatch(String(other)) { $0.asciiLowercased == $1.asciiLowercased }
+        return utf8.elementsEqual(other.utf8) { $0.asciiLowercased == $1.asciiLowercased }
     }
 
     /// The text without ASCII spaces and control characters at either end.
