@@ -352,8 +352,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         .testTarget(
             name: "HTTPServerTests",
             dependencies: [
-                "Basics", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperServer", "Localization",
-                "ServerFixtures", "TestSupport", "TokenAPI", .nioCore, .nioEmbedded, .nioHTTP1, .nioSSL,
+                "Alarms", "Basics", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperServer",
+                "Localization", "ServerFixtures", "TestSupport", "TokenAPI", .nioCore, .nioEmbedded, .nioHTTP1, .nioSSL,
                 .serviceLifecycle,
             ]
         ),

@@ -41,7 +41,7 @@ import Testing
                 let push = IncomingPush(message, for: app, keys: keys, query: RequestParameters())
                 _ = await broker.acceptor.accept(push, arrivedAt: .now)
                 // The job that holds the slot ends only after the response.
-                try await eventually("the reply is recorded") { recorder.totals.map(\.value).reduce(0, +) == number }
+                try await eventually("the reply is recorded") { recorder.totals(in: .everything).map(\.value).reduce(0, +) == number }
             }
             try await check(broker)
         }
@@ -58,7 +58,7 @@ import Testing
 
     @Test func `a push that gets no slot counts as a missed reply`() async throws {
         try await pushThreeTimes(slots: 0, queue: nil) { _ in
-            #expect(recorder.totals.filter(\.key.hasFailed).map(\.value) == [3])
+            #expect(recorder.totals(in: .everything).filter(\.key.hasFailed).map(\.value) == [3])
         }
     }
 }

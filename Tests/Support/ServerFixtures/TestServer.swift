@@ -150,5 +150,7 @@ extension TestServer {
     }
 
     /// The number of failed requests in the metrics.
-    var failureCount: Int { server.resources.recorder.totals.filter(\.key.hasFailed).values.reduce(0, +) }
+    var failureCount: Int {
+        server.resources.recorder.totals(in: .everything).filter(\.key.hasFailed).values.reduce(0, +)
+    }
 }

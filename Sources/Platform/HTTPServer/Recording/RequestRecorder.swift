@@ -14,26 +14,16 @@ package final class RequestRecorder: Sendable {
     /// It must not block.
     package typealias Consumer = @Sendable (RequestRecord, _ count: Int) -> Void
 
-    /// The labels of `wxkeeper_requests_total`.
-    struct Labels: Hashable {
-        let client: String
-        let kind: OutcomeSeries.Kind
-        var hasFailed: Bool
-        /// Keeps the holders of one client id apart, and is not shown.
-        var tenureStart = Int.min
-    }
-
-    private static let period = Duration.milliseconds(200)
+    /// The same as the other frequent polls, so that they wake an idle node together.
+    private static let period = Duration.milliseconds(250)
     /// A request that finds the batch full processes it, so memory is bounded and no record is dropped.
     static let maxBatchSize = 2000
-    /// Further clients are counted as `other`.
-    private static let maxCounters = 2000
 
     private let outcomes: OutcomeLedger
     private let tenures: @Sendable () -> Tenures
     private let consumer: Consumer
     private let pending = Mutex(Batch())
-    private let counters = Mutex<[Labels: Int]>([:])
+    private let counters = Mutex(RequestCounters())
 
     /// Creates a recorder that keeps the metrics itself, and feeds `outcomes` and `consumer`.
     package init(
@@ -70,47 +60,23 @@ package final class RequestRecorder: Sendable {
         counters.withLock { counters in
             let batch = pending.withLock { exchange(&$0, with: Batch()) }
             for (record, count) in batch.entries {
-                Self.add(record, count: count, to: &counters, tenures: tenures)
+                counters.add(record, count: count, tenures: tenures)
                 addOutcome(of: record, count: count)
                 consumer(record, count)
             }
         }
     }
 
-    /// The number of requests since the node started.
-    var totals: [Labels: Int] {
+    /// The number of requests since the node started, as far as they are in a scope.
+    func totals(in scope: Scope) -> [RequestCounters.Labels: Int] {
         flush()
-        return counters.withLock { $0 }
-    }
-
-    /// The part of `totals` that is in a scope.
-    func totals(in scope: Scope) -> [Labels: Int] {
-        var sums: [Labels: Int] = [:]
-        for (labels, count) in totals where scope.owns(client: labels.client, at: labels.tenureStart) {
-            sums[Labels(client: labels.client, kind: labels.kind, hasFailed: labels.hasFailed), default: 0] += count
-        }
-        return sums
+        return counters.withLock { $0 }.totals(in: scope)
     }
 
     /// The number of tokens, tickets and signatures served since the node started.
     package var readCount: Int {
-        totals.filter { [.token, .ticket].contains($0.key.kind) && !$0.key.hasFailed }.values.reduce(0, +)
-    }
-
-    private static func add(_ record: RequestRecord, count: Int, to counters: inout [Labels: Int], tenures: Tenures) {
-        guard let kind = record.kind else { return }
-        var labels = Labels(client: record.client ?? "", kind: kind, hasFailed: record.failure != nil)
-        labels.tenureStart = tenures.start(of: .client(labels.client))
-        if counters[labels] == nil {
-            if counters.count >= maxCounters {
-                labels = Labels(client: "other", kind: kind, hasFailed: labels.hasFailed)
-            }
-            // Start the other outcome at zero, or Prometheus's `increase` would miss the first failure.
-            var opposite = labels
-            opposite.hasFailed.toggle()
-            counters[opposite, default: 0] += 0
-        }
-        counters[labels, default: 0] += count
+        let served = totals(in: .everything).filter { !$0.key.hasFailed }
+        return served.filter { [.token, .ticket].contains($0.key.kind) }.values.reduce(0, +)
     }
 
     private func addOutcome(of record: RequestRecord, count: Int) {
