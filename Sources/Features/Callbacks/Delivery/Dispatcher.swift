@@ -25,6 +25,10 @@ final class Dispatcher: Sendable {
             breakers[id]?.allowance(at: .now) ?? .all
         }
 
+        func takesNewEvents(_ id: Subscriber.ID) -> Bool {
+            allowance(for: id) == .all || breakers[id]?.isUnreachable == false
+        }
+
         /// Whether a source has due events that the subscriber's breaker allows.
         func hasWork(for id: Subscriber.ID, in source: Lane.Source) -> Bool {
             switch allowance(for: id) {
@@ -54,6 +58,10 @@ final class Dispatcher: Sendable {
         var pushed: [Subscriber.ID] = []
         var withWork: [Subscriber.ID] = []
         var expiry = ContinuousClock.now
+        /// False if there are no subscribers, or all are unreachable. A new event would then have to wait anyway.
+        var awaitsNewEvents = true
+
+        var pollPeriod: Duration { awaitsNewEvents ? Lane.pollPeriod : Self.maxAge }
     }
 
     private enum Step {
@@ -100,7 +108,7 @@ final class Dispatcher: Sendable {
     func run(_ source: Lane.Source, isPolling: () -> Bool, duty: @escaping @Sendable () -> DeliveryDuty) async {
         await withDiscardingTaskGroup { group in
             var shortlist = Shortlist(directory: directory.value)
-            while await Task.pause(untilNext: Lane.pollPeriod) {
+            while await Task.pause(untilNext: shortlist.pollPeriod) {
                 let due = isPolling() ? await poll(source) : DueQueues()
                 state.withLock { $0.due[source] = due }
                 update(&shortlist, with: due, in: source)
@@ -167,9 +175,11 @@ final class Dispatcher: Sendable {
         if hasChanged {
             shortlist.pushed = due.all.filter { current.subscriber($0)?.client == nil }
         }
-        if hasChanged || .now >= shortlist.expiry {
-            let pushed = shortlist.pushed
-            shortlist.withWork = state.withLock { state in pushed.filter { state.hasWork(for: $0, in: source) } }
+        if hasChanged || !shortlist.awaitsNewEvents || .now >= shortlist.expiry {
+            state.withLock { state in
+                shortlist.withWork = shortlist.pushed.filter { state.hasWork(for: $0, in: source) }
+                shortlist.awaitsNewEvents = current.subscribers.contains { state.takesNewEvents($0.id) }
+            }
             shortlist.expiry = .now + Shortlist.maxAge
         }
         // Keep even an equal set, because comparing a set with a copy of itself takes no time.
