@@ -98,8 +98,11 @@ def summarize(rounds, field, average):
 
 def run_wrk(name, server, load, seconds=1):
     """Sends the load, and returns what load.lua has measured."""
+    target = load.target
+    if "PASS" in target:
+        target = target.replace("PASS", fetch_pass(name, server))
     variables = {
-        "TARGET": load.target.replace("PASS", fetch_pass(name, server)),
+        "TARGET": target,
         "HEADER": load.header,
         "BODY": load.body,
         "EXPECTED": load.expected,

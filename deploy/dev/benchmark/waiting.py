@@ -11,6 +11,7 @@ from functools import partial
 import batch
 import meters
 import pushes
+import speed
 from report import Row, Table
 from servers import READER_KEY, Failure, Sandbox, Server, make_app, make_appid
 
@@ -28,6 +29,8 @@ WINDOW_SECONDS = 50
 DRAIN_TIMEOUT_SECONDS = 120
 EMPTY_PULLS = 200
 
+EMPTY_PULL = f"/events?appid={make_appid(0)}"
+NO_EVENTS = '"events":[]'
 PULL_SUBSCRIBER = {"id": "absent", "client": "reader"}
 RETURNED_SUBSCRIBER = "location / { access_log %s deliveries; echo_read_request_body; echo_sleep 0.1; echo success; }"
 
@@ -76,7 +79,9 @@ def measure_program(program: str) -> list[tuple[str, str, float]]:
         for count, node in resting.items():
             figures.append((f"{RESTING_EVENTS} events rest in {count} queues", "% of a core", usage[node].cpu_percent))
         for count, node in resting.items():
-            figures.append((f"an empty pull, next to {count} other queues", "ms", time_empty_pull(node)))
+            figures.append((f"an empty pull next to {count} queues, keep-alive", "ms", time_empty_pulls(node)))
+        for count, node in resting.items():
+            figures.append((f"an empty pull next to {count} queues, after a pause", "ms", time_lone_empty_pull(node)))
         for count, seconds in end_outages(sandbox, outages).items():
             figures.append((f"{count} subscribers return: the last backlog starts to drain", "s", seconds))
         return figures
@@ -138,8 +143,15 @@ def rest(nodes: list[Server]) -> dict[Server, Usage]:
     return usage
 
 
-def time_empty_pull(node: Server) -> float:
-    pull = partial(meters.request, node, "GET", f"/events?appid={make_appid(0)}", '"events":[]', READER_KEY)
+def time_empty_pulls(node: Server) -> float:
+    """Times them like the reads, one at a time and back to back."""
+    load = speed.Load(EMPTY_PULL, NO_EVENTS, header=f"Authorization: Bearer {READER_KEY}", connections=1)
+    return float(speed.run_wrk("wxkeeper", node, load, seconds=3)["p50_milliseconds"])
+
+
+def time_lone_empty_pull(node: Server) -> float:
+    """Includes a new connection, Python's HTTP client, and waking every thread on the way."""
+    pull = partial(meters.request, node, "GET", EMPTY_PULL, NO_EVENTS, READER_KEY)
     return meters.median_milliseconds(pull, EMPTY_PULLS)
 
 
