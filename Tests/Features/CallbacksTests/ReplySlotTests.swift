@@ -41,7 +41,9 @@ import Testing
                 let push = IncomingPush(message, for: app, keys: keys, query: RequestParameters())
                 _ = await broker.acceptor.accept(push, arrivedAt: .now)
                 // The job that holds the slot ends only after the response.
-                try await eventually("the reply is recorded") { recorder.totals(in: .everything).map(\.value).reduce(0, +) == number }
+                try await eventually("the reply is recorded") {
+                    recorder.totals(in: .everything).map(\.value).reduce(0, +) == number
+                }
             }
             try await check(broker)
         }

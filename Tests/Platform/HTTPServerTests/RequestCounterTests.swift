@@ -17,7 +17,8 @@ import Testing
 
     init() {
         recorder = RequestRecorder(outcomes: OutcomeLedger(), tenures: { [team] in team.tenures.withLock { $0 } }) {
-            _, _ in
+            _,
+            _ in
         }
     }
 

@@ -12,7 +12,7 @@ struct RequestCounters {
 
     private struct Counter {
         var total = 0
-        /// The part of the total that a confined client may see. See `Tenures`.
+        /// The part of the total that a confined client may see (see `Tenures`).
         var inTenure = 0
         var tenureStart = Int.min
 

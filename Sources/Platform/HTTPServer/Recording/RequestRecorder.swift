@@ -56,8 +56,9 @@ package final class RequestRecorder: Sendable {
 
     /// Returns once every record that has been added is processed.
     func flush() {
-        let tenures = tenures()
         counters.withLock { counters in
+            // Under the lock, so that no batch is counted with older tenures than the one before it.
+            let tenures = tenures()
             let batch = pending.withLock { exchange(&$0, with: Batch()) }
             for (record, count) in batch.entries {
                 counters.add(record, count: count, tenures: tenures)
