@@ -25,8 +25,9 @@ final class Dispatcher: Sendable {
             breakers[id]?.allowance(at: .now) ?? .all
         }
 
-        func takesNewEvents(_ id: Subscriber.ID) -> Bool {
-            allowance(for: id) == .all || breakers[id]?.isUnreachable == false
+        func takesNewEvents(_ subscriber: Subscriber) -> Bool {
+            let isPulling = subscriber.client != nil
+            return isPulling || breakers[subscriber.id]?.allowsNewEvents(at: .now) != false
         }
 
         /// Whether a source has due events that the subscriber's breaker allows.
@@ -58,10 +59,10 @@ final class Dispatcher: Sendable {
         var pushed: [Subscriber.ID] = []
         var withWork: [Subscriber.ID] = []
         var expiry = ContinuousClock.now
-        /// False if there are no subscribers, or all are unreachable. A new event would then have to wait anyway.
-        var awaitsNewEvents = true
+        /// Whether no lane waits for a slot, and no subscriber could take a new event.
+        var isResting = false
 
-        var pollPeriod: Duration { awaitsNewEvents ? Lane.pollPeriod : Self.maxAge }
+        var pollPeriod: Duration { isResting ? Self.maxAge : Lane.pollPeriod }
     }
 
     private enum Step {
@@ -103,7 +104,7 @@ final class Dispatcher: Sendable {
     /// Polls one source until the task is canceled, and runs the lanes that have events to deliver.
     ///
     /// A poll is a single query, no matter how many events are waiting. Each source has its own loop, so that neither
-    /// delays the other.
+    /// delays the other. While there are no subscribers, or all are unreachable, it polls only once a second.
     /// - Parameter isPolling: Returns false while this node does not need to poll this source.
     func run(_ source: Lane.Source, isPolling: () -> Bool, duty: @escaping @Sendable () -> DeliveryDuty) async {
         await withDiscardingTaskGroup { group in
@@ -175,10 +176,11 @@ final class Dispatcher: Sendable {
         if hasChanged {
             shortlist.pushed = due.all.filter { current.subscriber($0)?.client == nil }
         }
-        if hasChanged || !shortlist.awaitsNewEvents || .now >= shortlist.expiry {
+        if hasChanged || shortlist.isResting || .now >= shortlist.expiry {
+            let isContended = slots.isContended(at: .now)
             state.withLock { state in
                 shortlist.withWork = shortlist.pushed.filter { state.hasWork(for: $0, in: source) }
-                shortlist.awaitsNewEvents = current.subscribers.contains { state.takesNewEvents($0.id) }
+                shortlist.isResting = !isContended && !current.subscribers.contains(where: state.takesNewEvents)
             }
             shortlist.expiry = .now + Shortlist.maxAge
         }
