@@ -42,8 +42,6 @@ def wecom_read_microseconds(name: str, program: str, app_count: int) -> float:
     load = speed.Load(f"/cgi-bin/gettoken?corpid={CORPID}&corpsecret={key}", TOKEN_PREFIX)
 
     with Sandbox() as sandbox:
-        # `run_wrk` logs in to the default app.
-        apps.append(make_app())
         node = sandbox.start_node(program, sandbox.start_wechat(), apps, clients=[client], checks_tokens=False)
         return speed.run_wrk(name, node, load, WECOM_SECONDS)["cpu_microseconds"]
 
