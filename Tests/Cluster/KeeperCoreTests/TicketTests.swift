@@ -46,6 +46,22 @@ import Testing
         #expect(cluster.rotations.isEmpty)
     }
 
+    @Test(arguments: [false, true])
+    func `a failed check of a ticket is repeated soon, also by the next leader`(isLeaderLost: Bool) {
+        let cluster = SimulatedCluster([.stable, .stableTicket])
+        let first = cluster.leader
+        first.failingFetches[.stableTicket] = .rejected(Rejection(errcode: -1, .backOff))
+        _ = cluster.refresh(.forced, .stableTicket)
+        cluster.runUntil { !cluster.follower.unhealthy.isEmpty }
+
+        first.failingFetches = [:]
+        if isLeaderLost {
+            first.kill()
+        }
+
+        #expect(cluster.time { cluster.isHealthy } < 10)
+    }
+
     @Test(arguments: [(40, 4), (100, 24), (300, 6)])
     func `a corporation's tickets stay within WeCom's limit`(appCount: Int, hours: Int) {
         let specs = Self.corporation(of: appCount)

@@ -133,6 +133,11 @@ extension CredentialKeeper {
             planFetch(after: lostTime, &plan, context)
         }
 
+        // Only a fetch clears a ticket's failure, which may be an earlier leader's. Its next check can be hours away.
+        if id.isTicket, retry.isFailing, duty == .lead {
+            planFetch(.watch, &plan, context)
+        }
+
         guard !policy.fetchRotates else { return }
         let mustStoreProvisional = isProvisional && duty == .lead
         if demand.needsReconciling || mustStoreProvisional {
