@@ -27,6 +27,19 @@ package enum RemotePhrase {
         )
     }
 
+    package static func noResponse(url: String, reason: String) -> Localized {
+        Localized(
+            en: """
+                no response from \(url): \(reason). The request may have been carried out, so check that before you \
+                try again. If the node uses TLS, use https://
+                """,
+            zh: """
+                \(url) 没有响应：\(reason)。请求可能已经执行，请先确认再重试。\
+                节点启用了 TLS 时要用 https://
+                """
+        )
+    }
+
     package static func tlsFailed(url: String, reason: String) -> Localized {
         Localized(
             en: """

@@ -218,6 +218,9 @@ struct RemoteOptions: ParsableArguments {
             if error.cause == .tls {
                 throw CommandError(.unreachable, RemotePhrase.tlsFailed(url: "\(node)", reason: "\(error)"))
             }
+            if error.wasSent {
+                throw CommandError(.unreachable, RemotePhrase.noResponse(url: "\(node)", reason: "\(error)"))
+            }
             throw CommandError(.unreachable, RemotePhrase.unreachable(url: "\(node)", reason: "\(error)"))
         }
     }

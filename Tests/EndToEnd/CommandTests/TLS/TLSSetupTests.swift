@@ -55,6 +55,19 @@ import Testing
         }
     }
 
+    @Test func `a request that gets no response is not blamed on the address`() async throws {
+        try await Machine.with { machine in
+            let proxy = "listen drop\n  mode http\n  bind \(machine.address)\n  http-request reject\n"
+            try machine.sandbox.write(proxy, to: "haproxy.cfg")
+            try await machine.start("\(Program.find("haproxy")) -n 10 -f haproxy.cfg")
+
+            try await machine.waitUntil(
+                "WXKEEPER_KEY=\(clientKey) wxkeeper client revoke shop 2>&1",
+                prints: "may have been carried out"
+            )
+        }
+    }
+
     @Test func `a node that does not trust its peer's certificate names the setting`() async throws {
         try await withFirstNode { machine in
             try await machine.run("sed -i 's/, peers-ca: ca.pem//' a/wxkeeper.yaml").checked()
