@@ -65,7 +65,8 @@ def measure_program(program: str) -> list[tuple[str, str, float]]:
         resting = {count: start_pull_queues(sandbox, program, wechat, spread_over(count)) for count in QUEUE_COUNTS}
         idle = {count: start_idle_apps(sandbox, program, wechat, count) for count in IDLE_APP_COUNTS}
 
-        usage = rest([outage.node for outage in outages] + [*unpulled.values(), *resting.values(), *idle.values()])
+        others = [outage.node for outage in outages] + [*unpulled.values(), *idle.values()]
+        usage = rest(others + list(resting.values()))
 
         figures = []
         for count, node in idle.items():
@@ -78,12 +79,16 @@ def measure_program(program: str) -> list[tuple[str, str, float]]:
             figures.append((title, "kB/s written", usage[node].kilobytes_per_second))
         for count, node in resting.items():
             figures.append((f"{RESTING_EVENTS} events rest in {count} queues", "% of a core", usage[node].cpu_percent))
+        for count, seconds in end_outages(sandbox, outages).items():
+            figures.append((f"{count} subscribers return: the last backlog starts to drain", "s", seconds))
+
+        # Unlike a counter, a latency depends on the neighbours.
+        for node in others:
+            node.process.kill()
         for count, node in resting.items():
             figures.append((f"an empty pull next to {count} queues, keep-alive", "ms", time_empty_pulls(node)))
         for count, node in resting.items():
             figures.append((f"an empty pull next to {count} queues, after a pause", "ms", time_lone_empty_pull(node)))
-        for count, seconds in end_outages(sandbox, outages).items():
-            figures.append((f"{count} subscribers return: the last backlog starts to drain", "s", seconds))
         return figures
 
 
