@@ -23,11 +23,12 @@ extension WeChatError {
         Localized(
             en: """
                 wxkeeper retries within an hour for a configured app. Running `wxkeeper refresh \(appid)` with an \
-                admin's key is quicker, but invalidates any stable token that other programs hold
+                admin's key is quicker, but invalidates any stable token that other programs hold. If only a ticket \
+                has failed, add `--ticket TYPE`, which leaves the token alone
                 """,
             zh: """
                 对已配置的应用，wxkeeper 会在一小时内自动重试。用管理员密钥执行 `wxkeeper refresh \(appid)` 恢复得更快，\
-                但会顶掉其他程序持有的稳定版 token
+                但会顶掉其他程序持有的稳定版 token。如果只是 ticket 获取失败，请加上 `--ticket 类型`，不会影响 token
                 """
         )
     }
