@@ -30,12 +30,12 @@ package enum RemotePhrase {
     package static func noResponse(url: String, reason: String) -> Localized {
         Localized(
             en: """
-                no response from \(url): \(reason). The request may have been carried out, so check that before you \
-                try again. If the node uses TLS, use https://
+                no response from \(url): \(reason). A change may have been carried out, so check before you try \
+                again. If this keeps happening, check --url: a node with TLS needs https://
                 """,
             zh: """
-                \(url) 没有响应：\(reason)。请求可能已经执行，请先确认再重试。\
-                节点启用了 TLS 时要用 https://
+                \(url) 没有响应：\(reason)。修改类操作可能已经生效，请先确认再重试。\
+                如果一直如此，请检查 --url：节点启用了 TLS 时要用 https://
                 """
         )
     }
