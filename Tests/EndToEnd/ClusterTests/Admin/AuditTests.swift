@@ -39,13 +39,15 @@ import WeChatSimulator
             try await eventually(cluster.admin(2), shows: "acquired the lease", at: "/history")
 
             let table = try await cluster.admin(2).run("history", "--client", "ops", "--since", "1h").checked()
-            let events = table.split(separator: "\n").compactMap { $0.firstMatch(of: /10\.6\.6\.6 +(.*)/)?.1 }
+            // Times are estimates of Redis's clock, so on a busy machine, requests in quick succession can swap places.
+            let lines = table.split(separator: "\n")
+            let events = lines.compactMap { $0.firstMatch(of: /10\.6\.6\.6 +(.*)/)?.1 }.sorted()
             try #require(events.count == 5, "\(table)")
-            #expect(events[0] == "ops requested a step-down")
-            #expect(events[1] == "ops forced a refresh")
-            #expect(events[2].hasPrefix("ops added app wxloot (") && events[2].contains("secret: changed"))
-            #expect(events[3].hasPrefix("ops added client shadow (") && events[3].contains("can: admin"))
-            #expect(events[4] == "ops logged in to the console")
+            #expect(events[0].hasPrefix("ops added app wxloot (") && events[0].contains("secret: changed"))
+            #expect(events[1].hasPrefix("ops added client shadow (") && events[1].contains("can: admin"))
+            #expect(events[2] == "ops forced a refresh")
+            #expect(events[3] == "ops logged in to the console")
+            #expect(events[4] == "ops requested a step-down")
             #expect(table.contains("admin added client ops") && !table.contains("innocent"))
             #expect(!table.contains("0123456789abcdef"))
             #expect(try await !cluster.admin(2).run("history", "--since", "2999-01-01").checked().contains("ops"))
