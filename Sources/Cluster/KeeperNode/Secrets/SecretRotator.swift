@@ -92,7 +92,7 @@ package actor SecretRotator {
     /// Cancel it only after the node has stopped issuing passes.
     package func run() async {
         let connection = session.makeFeatureConnection()
-        while await Task.pause(for: Self.period) {
+        while await Task.pause(untilNext: Self.period) {
             if ledger.use.secondary != nil {
                 await advance(on: connection)
             }

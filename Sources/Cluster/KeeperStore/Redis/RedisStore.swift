@@ -219,7 +219,7 @@ package final class RedisStore: Store {
                     logger.log(.redisWithoutSubscribe, on: .subscription)
                 }
             }
-        } while await Task.pause(for: Self.checkPeriod)
+        } while await Task.pause(untilNext: Self.checkPeriod)
     }
 
     /// Follows the master, and yields a hint after a failover so that the node does not wait for its next tick.
@@ -241,7 +241,7 @@ package final class RedisStore: Store {
 
             // Evaluate the settings in every round, because adding the first mirror can make them risky.
             logger.log(cached?.info.warning(hasMirrors: runner.hasMirrors), on: .settings)
-        } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
+        } while await Task.pause(untilNext: min(reviewPeriod, Self.checkPeriod))
     }
 
     /// Keeps the budget within `maxmemory`.
@@ -251,7 +251,7 @@ package final class RedisStore: Store {
                 session.budget.record(memory)
             }
             logger.log(session.budget.value.isSuspended ? .redisBudgetSuspended : nil, on: .budget)
-        } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
+        } while await Task.pause(untilNext: min(reviewPeriod, Self.checkPeriod))
     }
 
     private static func displayAddress(of connection: RedisConnection) -> String {

@@ -65,7 +65,7 @@ package struct RedisTrafficStore: TrafficStore {
             } catch {
                 // Retry on the next iteration.
             }
-        } while await Task.pause(for: .seconds(1))
+        } while await Task.pause(untilNext: .seconds(1))
     }
 
     package func close() async {

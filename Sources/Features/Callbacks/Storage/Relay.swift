@@ -74,7 +74,8 @@ final class Relay: Sendable {
         guard let keys = try? await store.inbox.offeredKeys(at: positions) else { return false }
         // Withdraw events for removed subscribers to free up space. Each node withdraws only its own events, so a node
         // with an outdated configuration cannot empty a new subscriber's queue.
-        try? await store.reachableQueue?.withdraw(keys.filter { directory.value.subscriber($0.subscriber) == nil })
+        let removed = Set(keys.map(\.subscriber)).filter { directory.value.subscriber($0) == nil }
+        try? await store.reachableQueue?.withdraw(keys.filter { removed.contains($0.subscriber) })
         let reply = try? await store.reachableQueue?.statuses(of: keys)
 
         let changes = zip(keys, reply ?? keys.map { _ in .missing }).compactMap { key, status -> Inbox.Change? in
