@@ -103,7 +103,9 @@ package final class EventBroker: Sendable {
                     let isPolling = { self.isInUse && (!duty().isEmpty || self.pullQueues.hasWaitingFetches) }
                     await self.dispatcher.run(.redis, isPolling: isPolling, duty: duty)
                 }
+                group.addTask { await self.everySecond(self.subscribeToHints) }
             }
+            group.addTask { await self.everySecond(self.dispatcher.wake) }
             if isInUse {
                 group.addTask { try? await self.store.reencryptInbox() }
             }
@@ -213,6 +215,11 @@ package final class EventBroker: Sendable {
                 await work()
             }
         } while await Task.pause(untilNext: Self.roundPeriod)
+    }
+
+    /// Without the subscription, events from other nodes only wait for the next slow poll, so errors are ignored.
+    private func subscribeToHints() async {
+        try? await store.reachableQueue?.subscribeToHints { [dispatcher] in dispatcher.hurry() }
     }
 
     private func refreshBacklog() async {

@@ -52,19 +52,6 @@ import Testing
         #expect(breaker.allowance(at: start + 3601) == .probe(.retries))
     }
 
-    @Test(arguments: [(DeliveryFailure.noConnection, 29.0, true), (.noConnection, 30, false), (.status(500), 30, true)])
-    func `new events wait only for a subscriber that has been unreachable for a while`(
-        failure: DeliveryFailure,
-        seconds: Double,
-        areAllowed: Bool
-    ) {
-        var breaker = CircuitBreaker()
-        breaker.record(nil, at: start)
-        breaker.record(failure, at: start + 1)
-
-        #expect(breaker.allowsNewEvents(at: start + seconds) == areAllowed)
-    }
-
     @Test func `after a success, failures hold nothing back for 30 seconds`() {
         var breaker = outage(.status(500)).breaker
         breaker.record(nil, at: start + 3600)

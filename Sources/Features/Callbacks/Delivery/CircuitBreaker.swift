@@ -52,11 +52,6 @@ struct CircuitBreaker {
         return outage.isUnreachable ? .nothing : .newEvents
     }
 
-    /// Whether an event that arrives now would be attempted without waiting for a probe.
-    func allowsNewEvents(at now: Date) -> Bool {
-        !isUnreachable || allowance(at: now) == .all
-    }
-
     mutating func recordProbe(_ kind: Claim.Kind, at now: Date) {
         guard var outage else { return }
         if kind == .newest {

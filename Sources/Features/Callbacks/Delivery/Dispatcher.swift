@@ -25,11 +25,6 @@ final class Dispatcher: Sendable {
             breakers[id]?.allowance(at: .now) ?? .all
         }
 
-        func takesNewEvents(_ subscriber: Subscriber) -> Bool {
-            let isPulling = subscriber.client != nil
-            return isPulling || breakers[subscriber.id]?.allowsNewEvents(at: .now) != false
-        }
-
         /// Whether a source has due events that the subscriber's breaker allows.
         func hasWork(for id: Subscriber.ID, in source: Lane.Source) -> Bool {
             switch allowance(for: id) {
@@ -51,18 +46,14 @@ final class Dispatcher: Sendable {
     ///
     /// Pull subscribers and those that are down can stay due for days, so most polls only look at this list.
     private struct Shortlist {
-        /// How late a subscriber that is down may get its probe.
-        static let maxAge = Duration.seconds(1)
+        /// Well below a second, so that every one of the slow polls finds the probes that have come due.
+        static let maxAge = Duration.milliseconds(500)
 
         var due = DueQueues()
         var directory: Directory
         var pushed: [Subscriber.ID] = []
         var withWork: [Subscriber.ID] = []
         var expiry = ContinuousClock.now
-        /// Whether no lane waits for a slot, and no subscriber could take a new event.
-        var isResting = false
-
-        var pollPeriod: Duration { isResting ? Self.maxAge : Lane.pollPeriod }
     }
 
     private enum Step {
@@ -77,6 +68,8 @@ final class Dispatcher: Sendable {
     private let keyring: Keyring
     private let sender: PushSender
     private let slots: DeliverySlots
+    private let diskPoller = Poller()
+    private let redisPoller = Poller()
     private let state = Mutex(State())
 
     /// Creates a dispatcher that has at most `maxRequests` deliveries in flight.
@@ -104,12 +97,13 @@ final class Dispatcher: Sendable {
     /// Polls one source until the task is canceled, and runs the lanes that have events to deliver.
     ///
     /// A poll is a single query, no matter how many events are waiting. Each source has its own loop, so that neither
-    /// delays the other. While there are no subscribers, or all are unreachable, it polls only once a second.
+    /// delays the other. Nothing is polled until `wake` or `hurry` is called.
     /// - Parameter isPolling: Returns false while this node does not need to poll this source.
     func run(_ source: Lane.Source, isPolling: () -> Bool, duty: @escaping @Sendable () -> DeliveryDuty) async {
+        let poller = source == .disk ? diskPoller : redisPoller
         await withDiscardingTaskGroup { group in
             var shortlist = Shortlist(directory: directory.value)
-            while await Task.pause(untilNext: shortlist.pollPeriod) {
+            await poller.run {
                 let due = isPolling() ? await poll(source) : DueQueues()
                 state.withLock { $0.due[source] = due }
                 update(&shortlist, with: due, in: source)
@@ -124,8 +118,26 @@ final class Dispatcher: Sendable {
                     guard state.withLock({ $0.runningLanes.insert(id).inserted }) else { continue }
                     group.addTask { await self.runLane(of: id, isOnDuty: { duty().includes(id) }) }
                 }
+                // A lane that finds no slot tries again at the next poll.
+                if slots.isContended(at: .now) {
+                    poller.hurry()
+                }
             }
         }
+    }
+
+    /// Polls once, to find the retries that have come due and any new events that nobody has announced.
+    ///
+    /// Call this every second.
+    func wake() {
+        diskPoller.wake()
+        redisPoller.wake()
+    }
+
+    /// Polls quickly for a while, because events have just become due.
+    func hurry() {
+        diskPoller.hurry()
+        redisPoller.hurry()
     }
 
     /// Tells a subscriber's breaker about a delivery that did not go through its lane.
@@ -136,6 +148,7 @@ final class Dispatcher: Sendable {
     /// Ends the wait of a subscriber that is down.
     func retryNow(_ id: Subscriber.ID) {
         state.withLock { $0.breakers[id]?.retry(at: .now) }
+        hurry()
     }
 
     /// Stops starting new deliveries.
@@ -176,11 +189,9 @@ final class Dispatcher: Sendable {
         if hasChanged {
             shortlist.pushed = due.all.filter { current.subscriber($0)?.client == nil }
         }
-        if hasChanged || shortlist.isResting || .now >= shortlist.expiry {
-            let isContended = slots.isContended(at: .now)
-            state.withLock { state in
-                shortlist.withWork = shortlist.pushed.filter { state.hasWork(for: $0, in: source) }
-                shortlist.isResting = !isContended && !current.subscribers.contains(where: state.takesNewEvents)
+        if hasChanged || .now >= shortlist.expiry {
+            shortlist.withWork = state.withLock { state in
+                shortlist.pushed.filter { state.hasWork(for: $0, in: source) }
             }
             shortlist.expiry = .now + Shortlist.maxAge
         }
@@ -233,6 +244,10 @@ final class Dispatcher: Sendable {
                     lane.finish(event.id, failure: failure, at: .now)
                     record(failure, of: id)
                     slots.removeLast()
+                    // A claim that is cut short by its size looks like an empty queue until the next poll.
+                    if failure == nil {
+                        hurry()
+                    }
                     let isHandedOver = failure?.isConnectionFailure == true && !isOnDuty()
                     // Settle in the background, so that the next event does not wait for the store.
                     group.addTask {

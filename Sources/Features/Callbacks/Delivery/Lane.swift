@@ -10,7 +10,7 @@ struct Lane {
         case redis
     }
 
-    /// How often a node looks for due events.
+    /// How often a busy node looks for due events.
     static let pollPeriod = Duration.milliseconds(100)
     /// After this many failures the lane pauses for the rest of the second, to avoid spinning while a subscriber is
     /// down.

@@ -47,7 +47,7 @@ package final class PullQueues: Sendable {
         var claimed = try await claimForClient(from: subscriber.id)
         while claimed.isEmpty, keepsWaiting() {
             // Ask again after the pause, so that no event is claimed for a client that has left.
-            guard await Task.pause(for: Lane.pollPeriod), keepsWaiting() else { break }
+            guard await Task.pause(untilNext: Lane.pollPeriod), keepsWaiting() else { break }
             guard dispatcher.hasDueEvents(for: subscriber.id, in: store.shared == nil ? .disk : .redis) else {
                 continue
             }

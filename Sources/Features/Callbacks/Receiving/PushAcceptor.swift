@@ -77,7 +77,7 @@ final class PushAcceptor: Sendable {
         arrival.replier = slot == nil ? nil : push.replier?.id
 
         let request = ReplyRequest(push: push, arrival: arrival, slot: slot)
-        switch PushDecision(for: push, storedAs: await store.store(arrival)) {
+        switch PushDecision(for: push, storedAs: await enqueue(arrival)) {
         case .noResponse where push.app.subscribers.isEmpty:
             // An error would only be shown to WeChat's user, about a message that no program is waiting for.
             return .accepted(.nothing)
@@ -99,6 +99,12 @@ final class PushAcceptor: Sendable {
             let reply = await ask(replier, request, until: start + PushDecision.replyOnlyLimit)
             return reply.map(Acceptance.accepted) ?? .unanswered
         }
+    }
+
+    private func enqueue(_ arrival: Arrival) async -> Arrival.Outcome? {
+        let outcome = await store.store(arrival)
+        dispatcher.hurry()
+        return outcome
     }
 
     private func recordReply(of subscriber: Subscriber.ID, failure: DeliveryFailure?) {
@@ -181,6 +187,6 @@ final class PushAcceptor: Sendable {
     func queueTest(_ push: IncomingPush, for subscriber: Subscriber.ID) async -> Bool {
         var arrival = keyring.encrypt(push, receivedAt: .now)
         arrival.events.removeAll { $0.subscriber != subscriber }
-        return await store.store(arrival) != nil
+        return await enqueue(arrival) != nil
     }
 }

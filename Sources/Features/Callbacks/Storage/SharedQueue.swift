@@ -65,6 +65,7 @@ package final class SharedQueue: Sendable {
     ///
     /// They have short deadlines, and a missed deadline closes the connection.
     private let pushConnection: FeatureConnection
+    private let hintConnection: FeatureConnection
     private let connection: FeatureConnection
     private let prefix: String
     private let currentBudget: @Sendable () -> RedisBudget
@@ -81,6 +82,7 @@ package final class SharedQueue: Sendable {
 
     init(in session: RedisSession, name: String, budget: @escaping @Sendable () -> RedisBudget) {
         pushConnection = session.makeFeatureConnection()
+        hintConnection = session.makeFeatureConnection()
         connection = session.makeFeatureConnection()
         prefix = "\(session.keyPrefix)\(name):"
         currentBudget = budget
@@ -121,6 +123,7 @@ package final class SharedQueue: Sendable {
 
     func close() async {
         await pushConnection.close()
+        await hintConnection.close()
         await connection.close()
     }
 
@@ -178,6 +181,13 @@ package final class SharedQueue: Sendable {
     }
 
     // MARK: Delivering
+
+    /// Calls `onHint` when any node makes a queue worth a `poll`, and when the subscription starts.
+    ///
+    /// Call this regularly to restore a lost subscription. Hints can be lost, and nodes of 1.0.0-rc.1 send none.
+    func subscribeToHints(_ onHint: @escaping @Sendable () -> Void) async throws(StoreError) {
+        try await hintConnection.subscribe(to: prefix + "hints", onMessage: onHint)
+    }
 
     /// Returns the queues with due events, and a number that changes whenever any node calls `retryNow`.
     func poll() async throws(StoreError) -> (due: DueQueues, lastRetry: Int) {

@@ -55,6 +55,8 @@ end
 -- Queues -------------------------------------------------------------------------------------------------------------
 
 local openQueues = {}
+-- Whether this script has made events due that the nodes' last poll cannot have shown.
+local needsHint = false
 
 local function size(name)
   return score(sizesKey, name) or 0
@@ -211,6 +213,8 @@ local function offer(share, inherited, name, id, receivedAt, claimDuration, text
   if not bytes then return 'missing' end
 
   local due = claimDuration == '' and nextPosition(queue) or now + tonumber(claimDuration)
+  local isFirstInLine = due == 1
+  needsHint = needsHint or isFirstInLine
   resize(queue, bytes)
   redis.call('HSET', queue.texts, id, text)
   redis.call('ZADD', queue.ids, receivedAt, id)
@@ -369,6 +373,7 @@ function scripts.retryNow(name, claimDuration)
     redis.call('ZADD', queue.due, digits(now), id)
   end
   redis.call('ZADD', epochKey, digits(now), 'retry')
+  needsHint = true
   return {}
 end
 
@@ -454,4 +459,6 @@ redis.call('ZREMRANGEBYSCORE', receiptsKey, '-inf', digits(now - RECEIPT_LIFE))
 
 local result = scripts[ARGV[1]](unpack(ARGV, FIRST_ARGUMENT, FIRST_ARGUMENT + 4))
 indexOpenQueues()
+-- Hints only reduce latency, so a denied PUBLISH is not an error.
+if needsHint then redis.pcall('PUBLISH', prefix .. 'hints', '') end
 return result

@@ -31,6 +31,17 @@ package struct FeatureConnection: Sendable {
         }
     }
 
+    /// See `RedisConnection.subscribe`.
+    ///
+    /// From then on, this connection can do nothing else.
+    package func subscribe(to channel: String, onMessage: @escaping @Sendable () -> Void) async throws(StoreError) {
+        do {
+            try await link.connection().subscribe(to: channel, onMessage: onMessage)
+        } catch {
+            throw StoreError(error, script: nil)
+        }
+    }
+
     /// Removes keys on a best-effort basis, falling back to `DEL` if `UNLINK` fails.
     package func remove(keys: [String]) async {
         for command in ["UNLINK", "DEL"] {
