@@ -4,18 +4,23 @@ import base64
 import hashlib
 import itertools
 import os
+import socket
 import time
+from statistics import median
 
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 import batch
 from report import Row, Table
-from servers import APPID, Sandbox, make_app
+from servers import APPID, Failure, Sandbox, make_app
 
 TOKEN = "benchmark"
 KEY = os.urandom(32)
 NONCE = "1"
 STEADY_RATE = 500
+LONE_PUSHES = 9
+# Long enough for a node to stop polling quickly, and no multiple of its slow poll.
+REST_SECONDS = 1.37
 CONTENTS = ["1", "我的订单到哪里了？", "Where is my order?", "收到的商品和图片不一样，请帮我处理一下。" * 10]
 
 message_ids = itertools.count(24567890123456789)
@@ -26,6 +31,7 @@ def measure(programs, seconds):
     p99 = Row(f"time to a reply at {STEADY_RATE}/s, p99", "ms")
     replied = Row("maximum rate, with a reply", "/s")
     stored = Row("maximum rate, only stored", "/s")
+    lone = Row("a lone push to a follower, until the leader delivers it", "ms")
 
     count = STEADY_RATE * seconds
     for name, program in programs.items():
@@ -39,7 +45,43 @@ def measure(programs, seconds):
             p99.figures[name] = steady.milliseconds(percentile=99)
             replied.figures[name] = batch.send(node, make_pushes(2 * count, "text"), "<Encrypt>").per_second
             stored.figures[name] = batch.send(node, make_pushes(2 * count, "image"), "success").per_second
-    return Table("Pushes", [p50, p99, replied, stored])
+        lone.figures[name] = time_lone_pushes(program)
+    return Table("Pushes", [p50, p99, replied, stored, lone])
+
+
+def time_lone_pushes(program: str) -> float:
+    """Returns the median time in milliseconds from sending a push to the subscriber's next connection."""
+    with Sandbox() as sandbox, socket.create_server(("127.0.0.1", 0)) as subscriber:
+        subscriber.settimeout(batch.TIMEOUT_SECONDS)
+        url = f"http://127.0.0.1:{subscriber.getsockname()[1]}"
+        apps = [make_app(callback=make_callback([{"id": "program", "url": url}]))]
+        wechat = sandbox.start_wechat()
+        cluster = sandbox.start_redis()
+        sandbox.start_node(program, wechat, apps, cluster)
+        follower = sandbox.start_node(program, wechat, apps, cluster)
+
+        times = []
+        for push in make_pushes(LONE_PUSHES, "text"):
+            time.sleep(REST_SECONDS)
+            with socket.create_connection(("127.0.0.1", follower.port)) as sender:
+                start = time.perf_counter()
+                sender.sendall(push.encode())
+                delivery, _ = subscriber.accept()
+                times.append(1000 * (time.perf_counter() - start))
+                confirm(delivery)
+        return median(times)
+
+
+def confirm(delivery: socket.socket) -> None:
+    """Reads a delivery, and responds that it has arrived."""
+    with delivery:
+        request = b""
+        while not request.endswith(b"</xml>"):
+            piece = delivery.recv(4096)
+            if not piece:
+                raise Failure("the subscriber did not get the whole push")
+            request += piece
+        delivery.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
 
 
 def start_node(sandbox, program):

@@ -27,7 +27,7 @@ SETTLE_SECONDS = 50
 # Two such intervals.
 WINDOW_SECONDS = 50
 DRAIN_TIMEOUT_SECONDS = 120
-EMPTY_PULLS = 200
+LONE_PULLS = 200
 
 EMPTY_PULL = f"/events?appid={make_appid(0)}"
 NO_EVENTS = '"events":[]'
@@ -89,6 +89,9 @@ def measure_program(program: str) -> list[tuple[str, str, float]]:
             figures.append((f"an empty pull next to {count} queues, keep-alive", "ms", time_empty_pulls(node)))
         for count, node in resting.items():
             figures.append((f"an empty pull next to {count} queues, after a pause", "ms", time_lone_empty_pull(node)))
+        most = max(QUEUE_COUNTS)
+        title = f"a pull of one event next to {most} queues, after a pause"
+        figures.append((title, "ms", time_lone_pull(resting[most])))
         return figures
 
 
@@ -98,7 +101,9 @@ def start_outage(sandbox: Sandbox, program: str, wechat: Server, subscriber_coun
     url = f"http://127.0.0.1:{placeholder.getsockname()[1]}"
 
     subscribers = [{"id": "down", "url": f"{url}/{number}"} for number in range(subscriber_count)]
-    node = start_backlogs(sandbox, program, wechat, [(each, EVENTS_PER_DOWN_SUBSCRIBER) for each in subscribers])
+    queues = [(subscriber, EVENTS_PER_DOWN_SUBSCRIBER) for subscriber in subscribers]
+    # One subscriber is healthy, so the node must stay ready for new events.
+    node = start_backlogs(sandbox, program, wechat, [*queues, (PULL_SUBSCRIBER, 0)])
     return Outage(node, subscriber_count, placeholder)
 
 
@@ -157,7 +162,15 @@ def time_empty_pulls(node: Server) -> float:
 def time_lone_empty_pull(node: Server) -> float:
     """Includes a new connection, Python's HTTP client, and waking every thread on the way."""
     pull = partial(meters.request, node, "GET", EMPTY_PULL, NO_EVENTS, READER_KEY)
-    return meters.median_milliseconds(pull, EMPTY_PULLS)
+    return meters.median_milliseconds(pull, LONE_PULLS)
+
+
+def time_lone_pull(node: Server) -> float:
+    """The same with an event in the response, which needs a queue for each request."""
+    targets = (f"/events?appid={make_appid(number)}" for number in range(1, LONE_PULLS + 1))
+    return meters.median_milliseconds(
+        lambda: meters.request(node, "GET", next(targets), '"events":[{', READER_KEY), LONE_PULLS
+    )
 
 
 def end_outages(sandbox: Sandbox, outages: list[Outage]) -> dict[int, float]:
