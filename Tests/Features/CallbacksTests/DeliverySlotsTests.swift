@@ -28,18 +28,6 @@ import Testing
         #expect(held.count == 1)
     }
 
-    @Test(arguments: [false, true])
-    func `the slots are contended once a starting lane has found none`(isHanging: Bool) {
-        let slots = DeliverySlots(total: 2)
-        let held = slots.take(16, for: crm, isStarting: true, isHanging: false, at: start)
-        #expect(!slots.isContended(at: start))
-
-        _ = slots.take(1, for: bot, isStarting: true, isHanging: isHanging, at: start)
-
-        #expect(slots.isContended(at: start + .seconds(1)))
-        extendLifetime(held)
-    }
-
     @Test func `a running lane gets every slot again once no other waits`() {
         let slots = DeliverySlots(total: 2)
         var held = slots.take(16, for: crm, isStarting: true, isHanging: false, at: start)

@@ -8,7 +8,9 @@ import Testing
     private final class HintCounter: Sendable {
         private let count = Atomic(0)
 
-        /// Returns the number of hints since the last call. Redis sends them before it confirms the subscription.
+        /// Returns the number of hints since the last call.
+        ///
+        /// Redis sends them before it confirms the subscription.
         @discardableResult
         func take(from queue: SharedQueue) async throws -> Int {
             try await queue.subscribeToHints { self.count.add(1, ordering: .relaxed) }

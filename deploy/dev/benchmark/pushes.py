@@ -4,6 +4,7 @@ import base64
 import hashlib
 import itertools
 import os
+import random
 import socket
 import time
 from statistics import median
@@ -18,9 +19,9 @@ TOKEN = "benchmark"
 KEY = os.urandom(32)
 NONCE = "1"
 STEADY_RATE = 500
-LONE_PUSHES = 9
-# Long enough for a node to stop polling quickly, and no multiple of its slow poll.
-REST_SECONDS = 1.37
+LONE_PUSHES = 15
+# Long enough for a node to stop polling quickly. The range spreads the pushes over the period of its slow poll.
+REST_SECONDS = (1.2, 2.2)
 CONTENTS = ["1", "我的订单到哪里了？", "Where is my order?", "收到的商品和图片不一样，请帮我处理一下。" * 10]
 
 message_ids = itertools.count(24567890123456789)
@@ -62,7 +63,7 @@ def time_lone_pushes(program: str) -> float:
 
         times = []
         for push in make_pushes(LONE_PUSHES, "text"):
-            time.sleep(REST_SECONDS)
+            time.sleep(random.uniform(*REST_SECONDS))
             with socket.create_connection(("127.0.0.1", follower.port)) as sender:
                 start = time.perf_counter()
                 sender.sendall(push.encode())
@@ -75,6 +76,7 @@ def time_lone_pushes(program: str) -> float:
 def confirm(delivery: socket.socket) -> None:
     """Reads a delivery, and responds that it has arrived."""
     with delivery:
+        delivery.settimeout(batch.TIMEOUT_SECONDS)
         request = b""
         while not request.endswith(b"</xml>"):
             piece = delivery.recv(4096)

@@ -34,11 +34,6 @@ struct DeliverySlots: Sendable {
         shared = Pool(total: total / 2, perHolder: .max)
     }
 
-    /// Whether a starting lane has recently found no slot.
-    func isContended(at now: ContinuousClock.Instant) -> Bool {
-        reserved.isContended(at: now) || shared.isContended(at: now)
-    }
-
     /// Takes up to `count` slots.
     ///
     /// - Parameter isStarting: Whether this is a lane's first claim since it was idle.

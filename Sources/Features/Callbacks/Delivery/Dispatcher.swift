@@ -118,10 +118,6 @@ final class Dispatcher: Sendable {
                     guard state.withLock({ $0.runningLanes.insert(id).inserted }) else { continue }
                     group.addTask { await self.runLane(of: id, isOnDuty: { duty().includes(id) }) }
                 }
-                // A lane that finds no slot tries again at the next poll.
-                if slots.isContended(at: .now) {
-                    poller.hurry()
-                }
             }
         }
     }
@@ -279,6 +275,10 @@ final class Dispatcher: Sendable {
 
         var claim = Claim(limit: lane.availableSlots(at: .now), first: turn.first).restricted(to: allowance)
         let slots = self.slots.take(claim.limit, for: id, isStarting: isStarting, isHanging: lane.isHanging, at: .now)
+        if slots.isEmpty, isStarting, claim.limit > 0 {
+            // The lane ends, and only a poll can start it again.
+            hurry()
+        }
         guard !slots.isEmpty else { return [] }
         claim.limit = slots.count
 

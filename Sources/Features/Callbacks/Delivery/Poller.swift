@@ -29,10 +29,9 @@ final class Poller: Sendable {
         wakeUps.continuation.yield()
     }
 
-    /// Requests a poll now, and one every `Lane.pollPeriod` for the next `hurryDuration`.
+    /// Requests a poll every `Lane.pollPeriod` for the next `hurryDuration`, starting at once if the poller is at rest.
     ///
-    /// A single poll would not do, because a lane that is just finishing can miss its result. Calling this more often
-    /// does not make the polls more frequent.
+    /// A single poll would not do, because a lane that is just finishing can miss its result.
     func hurry() {
         hurriedUntil.withLock { $0 = .now + hurryDuration }
         wake()

@@ -47,11 +47,15 @@ package final class PullQueues: Sendable {
         var claimed = try await claimForClient(from: subscriber.id)
         while claimed.isEmpty, keepsWaiting() {
             // Ask again after the pause, so that no event is claimed for a client that has left.
-            guard await Task.pause(untilNext: Lane.pollPeriod), keepsWaiting() else { break }
+            guard await Task.pause(for: Lane.pollPeriod), keepsWaiting() else { break }
             guard dispatcher.hasDueEvents(for: subscriber.id, in: store.shared == nil ? .disk : .redis) else {
                 continue
             }
             claimed = try await claimForClient(from: subscriber.id)
+            if claimed.isEmpty {
+                // Another request was faster. Without a new poll, we would keep claiming for up to a second.
+                dispatcher.wake()
+            }
         }
 
         let keys = CallbackKeys(for: subscriber, of: app)

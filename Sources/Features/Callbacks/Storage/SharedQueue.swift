@@ -65,6 +65,7 @@ package final class SharedQueue: Sendable {
     ///
     /// They have short deadlines, and a missed deadline closes the connection.
     private let pushConnection: FeatureConnection
+    /// A subscribed connection cannot run scripts.
     private let hintConnection: FeatureConnection
     private let connection: FeatureConnection
     private let prefix: String
@@ -182,7 +183,7 @@ package final class SharedQueue: Sendable {
 
     // MARK: Delivering
 
-    /// Calls `onHint` when any node makes a queue worth a `poll`, and when the subscription starts.
+    /// Calls `onHint` when a queue gets its first new event, after any node's `retryNow`, and on subscribing.
     ///
     /// Call this regularly to restore a lost subscription. Hints can be lost, and nodes of 1.0.0-rc.1 send none.
     func subscribeToHints(_ onHint: @escaping @Sendable () -> Void) async throws(StoreError) {

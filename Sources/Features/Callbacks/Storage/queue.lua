@@ -55,7 +55,7 @@ end
 -- Queues -------------------------------------------------------------------------------------------------------------
 
 local openQueues = {}
--- Whether this script has made events due that the nodes' last poll cannot have shown.
+-- Whether the nodes should poll: a queue has got its first new event, or an operator has asked for a retry.
 local needsHint = false
 
 local function size(name)
