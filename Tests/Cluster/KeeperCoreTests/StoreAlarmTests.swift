@@ -240,6 +240,17 @@ import Testing
         }
         #expect(cluster.time { !cluster.alarms.contains(.storeRejecting) } < 10)
     }
+
+    @Test func `a disk error counts at once, even right after a timeout`() {
+        let diskError = FetchFailure(.announcementRejected(.systemError(Excerpt("Input/output error"))))
+        var retry = Retry()
+        retry.recordFailedAnnouncement(FetchFailure(.lateAnnouncement), at: .origin)
+        #expect(retry.isRetryingAnnouncement)
+
+        retry.recordFailedAnnouncement(diskError, at: .origin + .seconds(1))
+        #expect(retry.lastFailure == diskError)
+        #expect(!retry.isRetryingAnnouncement)
+    }
 }
 
 extension SimulatedNode {

@@ -136,7 +136,7 @@ import Testing
         let cluster = SimulatedCluster()
         cluster.world.redis.replicaLag = 1
 
-        #expect(cluster.refresh(.forced) == .timedOut)
+        #expect(cluster.refresh(.forced) == .unreachable)
         #expect(cluster.calls.isEmpty)
         #expect(cluster.alarms == [.failing])
     }

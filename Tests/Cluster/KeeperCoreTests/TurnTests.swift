@@ -53,6 +53,16 @@ import Testing
         #expect(cluster.takeovers == 1)
     }
 
+    @Test(arguments: [0.44, 0.445, 0.448, 0.46])
+    func `a follower repairs the token if the leader's ticks are in time, but not its announcements`(delay: Double) {
+        let cluster = SimulatedCluster()
+        cluster.world.redis.replicaLag = 0.05
+        cluster.leader.redisRoundTrip = delay
+
+        #expect(cluster.timeToRepair(.classic) < 12)
+        #expect(cluster.takeovers == 1)
+    }
+
     @Test func `a follower renews a ticket that the leader cannot write to Redis, before it expires`() {
         let cluster = SimulatedCluster([.stable, .stableTicket])
         cluster.leader.lostWrites = [.put]

@@ -102,9 +102,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case .rejected: !isThrottling
         case .unexpectedResponse, .proxyRejected, .unreachable, .tlsFailed, .noResponse: true
         // This node may have a slower link to Redis than its peers, or log in as a different user.
-        case .announcementRejected, .notReplicated, .waitDenied: true
-        // If `begin` keeps getting no reply, the turn ends through `Replication.failingSince`.
-        case .lateAnnouncement: false
+        case .lateAnnouncement, .announcementRejected, .notReplicated, .waitDenied: true
         case .needsStore, .otherAccount, .appRemoved, .awaitsRotation: false
         }
     }

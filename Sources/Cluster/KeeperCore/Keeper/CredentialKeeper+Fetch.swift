@@ -76,23 +76,19 @@ extension CredentialKeeper {
         } else if replication.callGuard.allowsCall(announcedAt: fetch.startedAt, context) {
             call(fetch, &context)
         } else {
-            retry.recordLateAnnouncement()
-            close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)
+            announcementFailed(fetch, .timedOut, &context)
         }
     }
 
     /// Records why `begin` failed.
     ///
-    /// A rejection by Redis is often brief, as during a failover, so at first `begin` is retried and callers keep
-    /// waiting. Each rejected call is closed, because a script that fails halfway keeps its writes.
+    /// The cause is often brief, as during a failover, so at first `begin` is retried and callers keep waiting.
+    ///
+    /// The call is closed, or the next one might have to wait W for it: a script that fails halfway keeps its writes,
+    /// and one without a reply may have run.
     mutating func announcementFailed(_ fetch: Fetch, _ error: StoreError, _ context: inout NodeContext) {
-        guard let rejection = error.rejection else {
-            retry.recordLateAnnouncement()
-            return
-        }
-
-        let failure = FetchFailure(.announcementRejected(rejection))
-        retry.recordRejectedAnnouncement(failure, at: context.now)
+        let failure = FetchFailure(error.rejection.map { .announcementRejected($0) } ?? .lateAnnouncement)
+        retry.recordFailedAnnouncement(failure, at: context.now)
         if !retry.isRetryingAnnouncement {
             callEnded(fetch, .notSent(failure), &context)
         } else if let callID = fetch.callID {

@@ -19,9 +19,9 @@ struct Retry {
         case untried, retrying, failed
     }
 
-    /// A series of announcements that the store has rejected.
-    private struct Rejections {
-        /// A longer time without a rejection ends the series.
+    /// A series of announcements that the store has rejected, or has not confirmed in time.
+    private struct FailedAnnouncements {
+        /// A longer time without a failure ends the series.
         static let maxGap = Duration.seconds(10)
         /// A series is brief until it spans this time, which leaves most of `Schedule.maxRefreshWait` for a handover.
         static let briefLimit = Duration.milliseconds(1500)
@@ -32,7 +32,7 @@ struct Retry {
         var isBrief: Bool { last - first < Self.briefLimit }
     }
 
-    /// Limits the back-off to four seconds while the store rejects the announcement or no replica acknowledges it.
+    /// Limits the back-off to four seconds while the store or its replica does not confirm the announcement.
     ///
     /// Those attempts never reach WeChat, and the store or a synchronizing replica can be ready at any moment.
     private static let maxStoreBackoffSteps = 3
@@ -45,8 +45,7 @@ struct Retry {
     /// |---|---|
     /// | our own last call | `backOff` |
     /// | the leader's last call | `adoptLeaderFailure` |
-    /// | a store that confirmed `begin` too late, or not at all | `recordLateAnnouncement` |
-    /// | a store that has only just begun to reject `begin` | `recordRejectedAnnouncement` |
+    /// | a `begin` that has only just begun to fail | `recordFailedAnnouncement` |
     /// | probes that keep failing | `recordRepeatedProbeFailure` |
     private(set) var lastFailure: FetchFailure?
 
@@ -65,8 +64,8 @@ struct Retry {
     private(set) var turn = TurnProgress.untried
     /// When this node's needed calls began to fail, in this turn or an earlier one.
     private(set) var failingSince: Instant?
-    /// Kept apart from `lastFailure`, which a probe or a late announcement can change in the middle of a series.
-    private var rejections: Rejections?
+    /// Kept apart from `lastFailure`, which a probe can change in the middle of a series.
+    private var failedAnnouncements: FailedAnnouncements?
 
     var notBefore: Instant { backoff?.until ?? .origin }
     var neededNotBefore: Instant { backoff?.wasNeeded == true ? notBefore : .origin }
@@ -87,12 +86,14 @@ struct Retry {
     /// Whether WeChat has rejected the AppSecret, at this node or at an earlier leader, and has not accepted one since.
     var hasWrongSecret: Bool { lastFailure?.weChatError?.kind == .wrongSecret }
 
-    /// Whether Redis has rejected our announcement, but too briefly for that to count as a failed call.
+    /// Whether our announcements are failing, but too briefly for that to count as a failed call.
     ///
     /// An error from a single node's disk counts at once, because it rarely clears by itself.
     var isRetryingAnnouncement: Bool {
-        guard case .announcementRejected(.redis) = lastFailure?.reason else { return false }
-        return rejections?.isBrief == true
+        switch lastFailure?.reason {
+        case .announcementRejected(.redis), .lateAnnouncement: failedAnnouncements?.isBrief == true
+        default: false
+        }
     }
 
     /// The store's error, if it rejected the announcement of our last call and that call was needed.
@@ -124,7 +125,7 @@ struct Retry {
         let count = failureCount + 1
         let steps =
             switch failure.reason {
-            case .announcementRejected, .notReplicated: min(count, Self.maxStoreBackoffSteps)
+            case .lateAnnouncement, .announcementRejected, .notReplicated: min(count, Self.maxStoreBackoffSteps)
             default: count
             }
         return schedule.pause(after: reaction ?? .backOff, failures: steps, jitter: jitter)
@@ -174,7 +175,7 @@ struct Retry {
         failureCount = 0
         turn = .untried
         failingSince = nil
-        rejections = nil
+        failedAnnouncements = nil
     }
 
     /// Delays the next optional call, and keeps the failure that a test could not clear.
@@ -208,21 +209,19 @@ struct Retry {
 
     // MARK: Failures without a back-off
 
-    mutating func recordLateAnnouncement() {
-        lastFailure = FetchFailure(.lateAnnouncement)
-    }
-
-    /// Starts or extends the series of rejections.
-    mutating func recordRejectedAnnouncement(_ failure: FetchFailure, at now: Instant) {
-        if let last = rejections?.last, now - last < Rejections.maxGap {
-            rejections?.last = now
+    /// Starts or extends the series of failed announcements.
+    mutating func recordFailedAnnouncement(_ failure: FetchFailure, at now: Instant) {
+        if let last = failedAnnouncements?.last, now - last < FailedAnnouncements.maxGap {
+            failedAnnouncements?.last = now
         } else {
-            rejections = Rejections(first: now, last: now)
+            failedAnnouncements = FailedAnnouncements(first: now, last: now)
         }
 
-        // Keep an earlier rejection, because it lists the nodes that have had their turn.
-        if case .announcementRejected = lastFailure?.reason { return }
-        lastFailure = failure
+        // Keep an earlier failure of the same kind, because it lists the nodes that have had their turn.
+        switch (lastFailure?.reason, failure.reason) {
+        case (.announcementRejected, .announcementRejected), (.lateAnnouncement, .lateAnnouncement): break
+        default: lastFailure = failure
+        }
     }
 
     /// Records that the token cannot be checked, unless there is already a failure.
