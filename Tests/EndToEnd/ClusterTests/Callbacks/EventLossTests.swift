@@ -155,8 +155,11 @@ import WeChatSimulator
             let folder = "\(cluster.sandbox.path)/state-a"
             try await cluster.waitForHeartbeats()
             try await fixture.pushMany(1)
+            // A running node could restore its folder between these two steps.
+            node.send(.suspend)
             try await ProcessResult(running: "mv", [folder, folder + ".moved"]).checked()
             try cluster.sandbox.write("not a directory", to: "state-a")
+            node.send(.resume)
 
             // The node finds the fault only when a push reaches it, and that push must succeed too.
             let pusher = SimulatedPusher(url: "\(cluster.publicFront.url)/callback/\(stable)", keys: fixture.keys)
