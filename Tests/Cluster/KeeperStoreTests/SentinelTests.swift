@@ -36,6 +36,20 @@ extension StoreTests {
             }
         }
 
+        @Test func `the wait for a replica spends no round trip on a probe`() async throws {
+            try await SentinelSet.with { set in
+                try await withStore(route(through: set.sentinels.map(\.endpoint))) { store in
+                    let tick = try await store.tick()
+                    try await set.servers[0].send("CONFIG", "RESETSTAT")
+                    #expect(try await store.begin(after: tick).isReplicated)
+
+                    let commands = try await set.servers[0].send("INFO", "commandstats").text
+                    #expect(commands.contains("cmdstat_wait:"))
+                    #expect(!commands.contains("cmdstat_unlink:"))
+                }
+            }
+        }
+
         @Test func `the store follows a failover while the old master is up and a sentinel is down`() async throws {
             try await SentinelSet.with { set in
                 var endpoints: [RedisEndpoint] = []

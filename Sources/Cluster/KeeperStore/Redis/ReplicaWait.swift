@@ -50,7 +50,8 @@ import Threads
     /// Confirms all calls with a single `WAIT`, using the oldest call's deadline.
     private static func send(_ batch: [Request], over link: RedisLink) async throws(RedisError) -> [Bool] {
         let deadline = batch[0].deadline
-        let connection = try await link.connection(before: deadline)
+        // `begin` has used one round trip of the timeout, and a slow link leaves time for only one more.
+        let connection = try await link.unprobedConnection(before: deadline)
 
         // Wait for half the remaining time, to leave some for the next batch. Redis treats zero as no timeout.
         let timeLeft = deadline - .now

@@ -48,7 +48,7 @@ import Threads
     package func connection(
         before deadline: ContinuousClock.Instant = .now + RedisConnection.timeout
     ) async throws(RedisError) -> RedisConnection {
-        let connection = try await openConnection(before: deadline)
+        let connection = try await unprobedConnection(before: deadline)
         // If the probe finds a replica, the next call replaces the connection. This caller can still read from it.
         if case .sameServer(_, let probeKey) = destination {
             try await connection.probeIfDue(deleting: probeKey, before: deadline)
@@ -62,7 +62,12 @@ import Threads
         current?.close()
     }
 
-    private func openConnection(before deadline: ContinuousClock.Instant) async throws(RedisError) -> RedisConnection {
+    /// Like `connection`, but saves the probe's round trip.
+    ///
+    /// Use it only for writes, which reveal a replica by themselves.
+    package func unprobedConnection(
+        before deadline: ContinuousClock.Instant
+    ) async throws(RedisError) -> RedisConnection {
         let parentConnection = try await parent?.connection(before: deadline)
         guard !isClosed else { throw .closed }
 
