@@ -30,6 +30,16 @@ import Testing
         }
     }
 
+    @Test func `a failed forced refresh does not say that the token is missing`() async throws {
+        try await TestServer.with { node in
+            node.fake.with { $0.refreshResponse = .unreachable(FetchFailure(.notReplicated), retryAfter: .seconds(2)) }
+            let reply = try await node.post("/operate/refresh", #"{"appid":"wx1"}"#, key: "admin-key")
+
+            #expect(reply.status == 503)
+            #expect(reply["errmsg"]?.hasPrefix("could not refresh the access_token") == true)
+        }
+    }
+
     @Test func `a test alarm requires permission and a webhook`() async throws {
         try await TestServer.with { node in
             #expect(try await node.post("/operate/alarm-test", key: "watcher-key").status == 403)

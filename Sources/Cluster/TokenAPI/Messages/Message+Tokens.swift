@@ -31,6 +31,21 @@ extension Message {
         advice: Localized(en: "use client_credential", zh: "请填 client_credential")
     )
 
+    /// Unlike `tokenUnavailable`, this promises no retry, and the current credential may well be valid.
+    static func forcedRefreshFailed(_ credential: CredentialID, app: String, wait: Duration, cause: Message) -> Message
+    {
+        let noun = credential.isTicket ? "ticket" : "access_token"
+        return Message(
+            code: "forced-refresh-failed",
+            severity: .info,
+            summary: Localized(
+                en: "could not refresh the \(noun) for \(app) (try again in \(wait)): \(cause)",
+                zh: "未能刷新 \(app) 的 \(noun)（请 \(wait)后重试）：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
     package static func ticketRefreshTooSoon(wait: Duration) -> Message {
         Message(
             code: "refresh-too-soon",

@@ -32,7 +32,9 @@ package final class Tokens: Sendable {
         case .token(let reading):
             return reading
         case .missing(let unavailability, let wait):
-            throw Self.unavailable(id, of: app, cause: unavailability?.message, wait: wait, status: .serviceUnavailable)
+            let cause = unavailability?.message
+            let message = Message.tokenUnavailable(id, app: app.label, wait: wait, cause: cause)
+            throw APIError(.serviceUnavailable, message, errcode: cause?.errcode, retryAfter: wait)
         case .unknownApp:
             try app.requireToken()
             throw APIError(.notFound, .appNotFound)
@@ -56,6 +58,15 @@ package final class Tokens: Sendable {
             _ = try reading(of: app)
         }
         let id = CredentialID(app.id, ticket: ticket)
+
+        func failure(_ status: HTTPResponse.Status, cause: Message, wait: Duration) -> APIError {
+            let message: Message =
+                reason == .forced
+                ? .forcedRefreshFailed(id, app: app.label, wait: wait, cause: cause)
+                : .tokenUnavailable(id, app: app.label, wait: wait, cause: cause)
+            return APIError(status, message, errcode: cause.errcode, retryAfter: wait)
+        }
+
         switch await node.refresh(RefreshRequest(credentialID: id, reason: reason), isForwarded: false) {
         case .token(let grant):
             return RefreshResult(
@@ -69,10 +80,8 @@ package final class Tokens: Sendable {
                 ticket == nil ? .refreshTooSoon(wait: wait) : .ticketRefreshTooSoon(wait: wait),
                 retryAfter: wait
             )
-        case .rejected(let cause, let wait):
-            throw Self.unavailable(id, of: app, cause: cause.message, wait: wait, status: .badGateway)
-        case .unreachable(let cause, let wait):
-            throw Self.unavailable(id, of: app, cause: cause.message, wait: wait, status: .serviceUnavailable)
+        case .rejected(let cause, let wait): throw failure(.badGateway, cause: cause.message, wait: wait)
+        case .unreachable(let cause, let wait): throw failure(.serviceUnavailable, cause: cause.message, wait: wait)
         case .noLeader, .nothingToOffer: throw Self.busy(.refreshNoLeader)
         case .timedOut: throw Self.busy(.refreshTimedOut)
         case .tooManyWaiting: throw Self.busy(.refreshQueueFull)
@@ -82,17 +91,6 @@ package final class Tokens: Sendable {
 
     private static func busy(_ message: Message) -> APIError {
         APIError(.serviceUnavailable, message, retryAfter: .seconds(1))
-    }
-
-    private static func unavailable(
-        _ id: CredentialID,
-        of app: App,
-        cause: Message?,
-        wait: Duration,
-        status: HTTPResponse.Status
-    ) -> APIError {
-        let message = Message.tokenUnavailable(id, app: app.label, wait: wait, cause: cause)
-        return APIError(status, message, errcode: cause?.errcode, retryAfter: wait)
     }
 }
 
