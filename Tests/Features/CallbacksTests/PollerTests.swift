@@ -1,8 +1,9 @@
+import TestSupport
 import Testing
 
 @testable import Callbacks
 
-@Suite(.timeLimit(.minutes(3))) struct PollerTests {
+@Suite(.throttled, .timeLimit(.minutes(3))) struct PollerTests {
     private let poller = Poller(hurryDuration: .seconds(3600))
 
     /// Runs the poller, and returns true at its third poll, or false once the test has timed out.
