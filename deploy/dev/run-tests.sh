@@ -30,7 +30,8 @@ standard_groups=("${concurrent_groups[@]}" modules cluster callbacks)
 all_groups=("${standard_groups[@]}" sdks lint)
 
 # These match test ids, which look like Module.Suite/`name`().
-computing='^(KeeperCore|ClusterSimulation|Tidy)Tests\.'
+simulations='AlarmsTests\.NotifierTests|KeeperRegistryTests\.RandomHistoryTests'
+computing="^((KeeperCore|ClusterSimulation|Tidy)Tests\.|$simulations)"
 stores='^StoreFixtures\.StoreTests'
 cluster='^ClusterTests\.'
 callbacks='^ClusterTests\.(Subscriber|AcceptedPush|Payment|EventLoss|CallbackFailover|Isolation|Demo)Tests'
