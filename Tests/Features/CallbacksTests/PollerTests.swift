@@ -12,6 +12,8 @@ import Testing
         async let _: Void = poller.run {
             action()
             continuation.yield()
+            // A poller that wakes itself would otherwise never give up its thread.
+            await Task.yield()
         }
         return await polls.dropFirst(2).contains { true }
     }
