@@ -38,7 +38,8 @@ extension StoreTests {
 
         @Test func `the wait for a replica spends no round trip on a probe`() async throws {
             try await SentinelSet.with { set in
-                try await withStore(route(through: set.sentinels.map(\.endpoint))) { store in
+                // The background work sends probes of its own.
+                try await withStore(route(through: set.sentinels.map(\.endpoint)), isRunning: false) { store in
                     let tick = try await store.tick()
                     try await set.servers[0].send("CONFIG", "RESETSTAT")
                     #expect(try await store.begin(after: tick).isReplicated)

@@ -6,13 +6,14 @@ import TestSupport
 @testable import KeeperStore
 @testable import Storage
 
-/// Runs `body` with a running store.
+/// Runs `body` with a store, whose background work runs too unless `isRunning` is false.
 func withStore(
     _ route: RedisRoute,
     secret: Secret = secret,
     budgetBytes: Int = RedisBudget.defaultBytes,
     log: LogRecorder = LogRecorder(),
     lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup,
+    isRunning: Bool = true,
     _ body: (RedisStore) async throws -> Void
 ) async throws {
     let store = RedisStore(
@@ -24,10 +25,13 @@ func withStore(
         reviewPeriod: .milliseconds(100)
     )
     try await withThrowingDiscardingTaskGroup { group in
-        group.addTask { await store.run() }
+        if isRunning {
+            group.addTask { await store.run() }
+        }
         defer { group.cancelAll() }
         try await body(store)
     }
+    await store.close()
 }
 
 /// Runs `body` with a store backed by a new Redis server.
