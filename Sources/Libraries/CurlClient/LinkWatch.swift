@@ -91,8 +91,11 @@ struct LinkWatch {
 
     private static func sample(of socket: CInt) -> StallDetector.Sample {
         let info = ccurl_tcp_info(socket)
-        let isSilent = info.tcpi_retransmits > 0 || info.tcpi_probes > 0
+        let isSending = ccurl_unacknowledged_bytes(socket) > 0
+        // A peer whose buffer is full gets probes too. Linux answers only two a second, so it may skip an early one.
+        let toleratedProbes = isSending ? 1 : 0
+        let isSilent = info.tcpi_retransmits > 0 || info.tcpi_probes > toleratedProbes
         guard isSilent else { return info.tcpi_ca_state == TCP_CA_Open.rawValue ? .flowing : .recovering }
-        return ccurl_unacknowledged_bytes(socket) > 0 ? .silentWhileSending : .silentWhileWaiting
+        return isSending ? .silentWhileSending : .silentWhileWaiting
     }
 }
