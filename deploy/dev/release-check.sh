@@ -5,7 +5,7 @@
 #
 #   STEP            MINUTES     on two cores; those marked * are CPU-bound, and the others mostly wait
 #   build           15 *        The release build, the laboratory and the tests. Other steps run it if they need it.
-#   modules         20 *        These four run the groups of run-tests.sh, with their long tests and the release build.
+#   modules         35 *        These four run the groups of run-tests.sh, with their long tests and the release build.
 #   cluster         27
 #   callbacks       22
 #   sdks             8 *        Includes the alert rules, which must fire in a real Prometheus.
