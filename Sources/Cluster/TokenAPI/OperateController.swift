@@ -67,7 +67,7 @@ struct OperateController: Sendable {
         let app = try context.app(named: body["appid"])
         try app.requireToken()
         // An empty type, from a variable that is not set, must not replace the token instead.
-        let ticket = body.contains("ticket") ? try app.ticketType(named: body["ticket"]) : nil
+        let ticket = body.contains("ticket") ? try app.ticketType(named: body["ticket"], in: "ticket") : nil
         try limiter.admit(client, .reads)
 
         let slot = try context.keepConnectionOpen(in: slots)

@@ -55,12 +55,12 @@ extension Message {
         )
     }
 
-    package static func unknownTicketType(known: [TicketType]) -> Message {
+    package static func unknownTicketType(in field: String, known: [TicketType]) -> Message {
         let list = known.map(\.rawValue).joined(separator: ", ")
         return Message(
             code: "ticket-type",
             severity: .warning,
-            summary: Localized(en: "type must be one of \(list)", zh: "type 必须是以下之一：\(list)")
+            summary: Localized(en: "\(field) must be one of \(list)", zh: "\(field) 必须是以下之一：\(list)")
         )
     }
 

@@ -100,14 +100,17 @@ extension App {
         guard hasToken else { throw APIError(.notFound, .appHasNoToken(id), errcode: 48_001) }
     }
 
-    /// Looks up a ticket type by name.
+    /// Looks up a ticket type by the name that a request gives in `field`.
     ///
     /// - Throws: 400 if it is not in `known`, and 404 if the app's `tickets` do not list it.
-    func ticketType(named name: String?, among known: [TicketType] = TicketType.allCases) throws(APIError) -> TicketType
-    {
+    func ticketType(
+        named name: String?,
+        in field: String = "type",
+        among known: [TicketType] = TicketType.allCases
+    ) throws(APIError) -> TicketType {
         let name = name ?? ""
         let match = known.first { $0.rawValue.hasSameBytes(as: name) || $0.parameter.hasSameBytes(as: name) }
-        guard let type = match else { throw APIError(.badRequest, .unknownTicketType(known: known)) }
+        guard let type = match else { throw APIError(.badRequest, .unknownTicketType(in: field, known: known)) }
         try requireToken()
         guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotConfigured(type, app: id)) }
         return type

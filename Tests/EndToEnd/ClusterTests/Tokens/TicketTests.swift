@@ -37,7 +37,7 @@ import WeChatSimulator
             let output = try await cluster.follower().http.run("refresh", stable, "--ticket", "jsapi").checked()
             let empty = try await cluster.front.run("refresh", stable, "--ticket", "")
 
-            #expect(empty.errors.contains("type must be one of"))
+            #expect(empty.errors.contains("ticket must be one of"))
             #expect(output.contains("the same ticket"))
             #expect(cluster.wechat.calls.count { $0.endpoint == .ticket } == fetches + 1)
             #expect(cluster.wechat.token(of: stable) == token)
