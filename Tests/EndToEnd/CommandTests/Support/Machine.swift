@@ -1,3 +1,4 @@
+import FoundationEssentials
 import TestSupport
 import WeChatSimulator
 
@@ -17,11 +18,14 @@ struct Machine {
     let sandbox: Sandbox
     let wechat: SimulatorServer
     let port: Int
+    /// The folder of the `wxkeeper` under test, which `WXKEEPER_PROGRAM` can change.
+    let programFolder: String
 
     static func with(_ body: (Machine) async throws -> Void) async throws {
+        let folder = URL(filePath: try Program.find("wxkeeper")).deletingLastPathComponent().path
         try await SimulatorServer.run(apps: [SimulatedApp(id: appid, secret: appSecret)]) { wechat in
             try await Sandbox.with { sandbox in
-                try await body(Machine(sandbox: sandbox, wechat: wechat, port: sandbox.port()))
+                try await body(Machine(sandbox: sandbox, wechat: wechat, port: sandbox.port(), programFolder: folder))
             }
         }
     }
@@ -32,7 +36,7 @@ struct Machine {
     var environment: [String: String] {
         [
             "HOME": sandbox.path,
-            "PATH": "\(Program.searchPath):\(TestProgram.folder)",
+            "PATH": "\(programFolder):\(Program.searchPath):\(TestProgram.folder)",
             "WXKEEPER_WECHAT_BASE_URL": wechat.url,
             "WXKEEPER_URL": "http://\(address)",
         ]
