@@ -123,8 +123,11 @@ package protocol NodeAPI: Sendable {
     /// A failure raises an alarm, and a success clears it. Returns nil if no webhook is configured.
     func sendTestAlarm() async -> Webhook.Delivery?
 
-    /// Adds what an operator has done to the audit trail and the log.
+    /// Adds what an operator has done to the audit trail and the log, in the background.
     func record(_ entry: HistoryEntry)
+
+    /// Waits for at most a second until the node has tried to save the entries from `record`.
+    func waitForRecords() async
 
     // MARK: Members
 
@@ -163,8 +166,14 @@ extension NodeAPI {
     /// Who is up.
     package var view: ClusterView { state.view }
 
-    package func recordLogin(of client: String, from address: IPAddress) {
+    /// Records a request before its response is sent, so that a crash cannot hide what the client has seen happen.
+    package func recordAndWait(_ entry: HistoryEntry) async {
+        record(entry)
+        await waitForRecords()
+    }
+
+    package func recordLogin(of client: String, from address: IPAddress) async {
         let author = HistoryEntry.Author(client: client, address: address.description)
-        record(HistoryEntry(.loggedIn(client: client), by: author))
+        await recordAndWait(HistoryEntry(.loggedIn(client: client), by: author))
     }
 }

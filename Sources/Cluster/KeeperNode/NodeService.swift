@@ -21,6 +21,8 @@ package final class NodeService: Sendable {
     /// Extra time, after the last calls end, to store their results and leave the cluster.
     private static let leaveMargin = Duration.seconds(2)
     private static let historyFlushTimeout = Duration.seconds(1)
+    /// Short, because an operator may be moving the lease off a node whose disk hangs.
+    private static let recordTimeout = Duration.seconds(1)
 
     package let keyring: Keyring
     package let directory: CurrentDirectory
@@ -409,6 +411,7 @@ extension NodeService: NodeAPI {
         let stateAfterHandover = await withTimeout(Self.stepDownTimeout) {
             await self.inbox.send(event, until: { $0.state.completedStepDown(since: start) != nil })
         }
+        await waitForRecords()
         return stateAfterHandover?.completedStepDown(since: start) ?? .timedOut
     }
 
@@ -462,5 +465,13 @@ extension NodeService: NodeAPI {
 
     package func record(_ entry: HistoryEntry) {
         inbox.post(.operatorRequest(entry))
+    }
+
+    package func waitForRecords() async {
+        await withTimeout(Self.recordTimeout) {
+            // The loop handles its inputs in order, so after this event, the registrar has all earlier entries.
+            await self.inbox.send(.woke)
+            return await self.registrar.waitForRecords()
+        }
     }
 }

@@ -74,8 +74,9 @@ package final class Registrar: Sendable {
     private let unstartedReplica: Mutex<Replica?>
     private let latestState: Mutex<State>
     private let latestTenures: Mutex<Tenures>
-    /// The audit records that wait for the next poll.
+    /// The audit records that the replica has not finished adding.
     private let pendingRecords = Mutex<[HistoryEntry]>([])
+    private let recordArrivals = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     private let repeats = Mutex(RepeatFilter())
     /// This queue is bounded by the server, which limits the number of concurrent changes.
     private let jobs = AsyncStream<Job>.makeStream()
@@ -129,8 +130,12 @@ package final class Registrar: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask {
                 while await Task.pause(untilNext: Self.pollPeriod) {
-                    await self.saveRecords()
                     await self.synchronize()
+                }
+            }
+            group.addTask {
+                for await _ in self.recordArrivals.stream {
+                    await self.saveRecords()
                 }
             }
             for await job in jobs.stream {
@@ -163,20 +168,32 @@ package final class Registrar: Sendable {
         await enqueue { await $0.end(session) }
     }
 
-    /// Adds a record to the audit trail at the next poll, together with any others.
+    /// Adds a record to the audit trail in the background, together with any others that are waiting.
     package func audit(_ record: HistoryEntry) {
         guard repeats.withLock({ $0.admits(record) }) else { return }
         pendingRecords.withLock { records in
             guard records.count < Self.maxPendingRecords else { return }
             records.append(record)
         }
+        recordArrivals.continuation.yield()
+    }
+
+    /// Waits until the replica has tried to save the records from `audit`, or until the task is cancelled.
+    ///
+    /// Unlike `saveRecords`, this queues no job, so a disk that hangs neither traps nor piles up its callers.
+    package func waitForRecords() async {
+        while pendingRecords.withLock({ !$0.isEmpty }) {
+            guard await Task.pause(for: Self.retryPause) else { return }
+        }
     }
 
     /// Saves the records from `audit` now.
     package func saveRecords() async {
-        let records = pendingRecords.withLock { exchange(&$0, with: []) }
-        guard !records.isEmpty else { return }
-        await enqueue { await $0.audit(records) }
+        await enqueue { replica in
+            let records = self.pendingRecords.withLock { $0 }
+            await replica.audit(records)
+            self.pendingRecords.withLock { $0.removeFirst(records.count) }
+        }
     }
 
     /// Adds records that have a time of their own to the audit trail, unless it has them already.

@@ -80,11 +80,11 @@ struct OperateController: Sendable {
         } catch {
             var entry = HistoryEntry(.forcedRefresh(client: client.id), by: author, app: id)
             entry.failure = error.message.summary
-            node.record(entry)
+            await node.recordAndWait(entry)
             throw error
         }
         let event = HistoryEvent.forcedRefreshEnded(client: client.id, wasReplaced: result.wasRefreshed)
-        node.record(HistoryEntry(event, by: author, app: id))
+        await node.recordAndWait(HistoryEntry(event, by: author, app: id))
 
         let credential = result.reading.credential
         let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
@@ -159,7 +159,7 @@ struct OperateController: Sendable {
 
         do {
             let removed = try await node.removeMember(name, isForced: isForced)
-            node.record(HistoryEntry(.nodeRemoved(name, by: author.client), by: author))
+            await node.recordAndWait(HistoryEntry(.nodeRemoved(name, by: author.client), by: author))
             return Response(json: Removed(node: name, unqueuedEvents: removed.unqueuedEvents))
         } catch {
             switch error {

@@ -10,7 +10,7 @@ package enum ConsoleRoutes {
     /// Ends a session on every node, and returns the nodes that have not confirmed it.
     package typealias EndSession = @Sendable (ConsoleSession) async -> [NodeName]
     /// Adds a login to the audit trail.
-    package typealias RecordLogin = @Sendable (_ client: String, IPAddress) -> Void
+    package typealias RecordLogin = @Sendable (_ client: String, IPAddress) async -> Void
 
     /// The console's files and its login.
     package static func all(

@@ -247,6 +247,8 @@ final class FakeNode: NodeAPI {
         with { $0.recorded.append(entry) }
     }
 
+    func waitForRecords() async {}
+
     func recordAddressRejection(_ failure: FetchFailure?, app: AppID) {
         with { $0.addressRejections[app] = failure }
     }

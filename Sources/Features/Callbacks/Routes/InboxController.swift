@@ -57,7 +57,7 @@ struct InboxController: Sendable {
             count: result.discarded
         )
         let author = HistoryEntry.Author(client: client.id, address: context.requester.address.description)
-        node.record(HistoryEntry(event, by: author, app: CredentialID(subscriber.app)))
+        await node.recordAndWait(HistoryEntry(event, by: author, app: CredentialID(subscriber.app)))
         return Response(json: result)
     }
 

@@ -32,7 +32,7 @@ struct LoginController: Sendable {
         // Every login is recorded, so apply the one rate limit that all clients have by default.
         try limiter.admit(holder.client, .reports)
         let id = holder.client.id
-        recordLogin(id, context.requester.address)
+        await recordLogin(id, context.requester.address)
 
         // Browsers send a cookie to every port of the host, so bind it to a value that only the console has.
         let proof = Crypto.randomBytes(16).hex

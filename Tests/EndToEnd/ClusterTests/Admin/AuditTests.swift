@@ -1,5 +1,6 @@
 import Basics
 import CurlClient
+import FoundationEssentials
 import TestSupport
 import Testing
 import WeChatSimulator
@@ -29,14 +30,16 @@ import WeChatSimulator
                 try #require(response.status == 200, "\(response.text)")
             }
             try await cluster.addClient("innocent", "--apps", stable)
-            try await cluster.waitUntilAllNodesShow("requested a step-down", at: "/history")
 
             for node in cluster.nodes {
                 await node.kill()
             }
             try await cluster.redis.run("FLUSHALL")
             try await cluster.startNodes()
-            try await eventually(cluster.admin(2), shows: "acquired the lease", at: "/history")
+            // Each record may have been on only one node's disk.
+            for text in ["acquired the lease", "logged in", "forced a refresh", "requested a step-down"] {
+                try await eventually(cluster.admin(2), shows: text, at: "/history")
+            }
 
             let table = try await cluster.admin(2).run("history", "--client", "ops", "--since", "1h").checked()
             // Times are estimates of Redis's clock, so on a busy machine, requests in quick succession can swap places.
@@ -51,6 +54,56 @@ import WeChatSimulator
             #expect(table.contains("admin added client ops") && !table.contains("innocent"))
             #expect(!table.contains("0123456789abcdef"))
             #expect(try await !cluster.admin(2).run("history", "--since", "2999-01-01").checked().contains("ops"))
+        }
+    }
+
+    @Test(arguments: [
+        ("/login", "admin logged in to the console"),
+        ("/operate/refresh", "admin forced a refresh"),
+        ("/operate/step-down", "admin requested a step-down"),
+    ])
+    func `a node that is killed right after its response keeps the record`(path: String, record: String) async throws {
+        try await withCluster {
+            $0.nodes = 2
+        } do: { cluster in
+            try await cluster.waitForHeartbeats()
+            let leader = try await cluster.leader()
+            let admin = leader.http.using(key: cluster.plan.adminKey)
+
+            let response = try await cluster.sendAuditedRequest(to: path, as: admin)
+            await leader.kill()
+            try #require(response.status == 200, "\(response.text)")
+            try await leader.start()
+
+            try await eventually(admin, shows: record, at: "/history")
+        }
+    }
+
+    @Test func `an admin can log in, refresh and move the lease while the disks hang`() async throws {
+        try await withCluster {
+            $0.nodes = 2
+            $0.startsNodes = false
+        } do: { cluster in
+            let library = try await cluster.sandbox.compileLibrary("stall_sync.c")
+            let trigger = cluster.sandbox.path + "/trigger"
+            try await cluster.startNodes(environment: ["LD_PRELOAD": library, "TRIGGER": trigger])
+            try await cluster.recover()
+            try await cluster.waitForHeartbeats()
+            let admin = try await cluster.leader().http.using(key: cluster.plan.adminKey)
+
+            try cluster.sandbox.write("", to: "trigger")
+            let start = ContinuousClock.now
+            try #require(try await cluster.sendAuditedRequest(to: "/login", as: admin).status == 200)
+            #expect(start.duration(to: .now) >= .seconds(1), "the login did not wait for the disk")
+            for path in ["/operate/refresh", "/operate/step-down"] {
+                let response = try await cluster.sendAuditedRequest(to: path, as: admin)
+                #expect(response.status == 200, "\(path): \(response.text)")
+            }
+            try FileManager.default.removeItem(atPath: trigger)
+
+            for record in ["logged in", "forced a refresh", "requested a step-down"] {
+                try await eventually(admin, shows: record, at: "/history")
+            }
         }
     }
 
@@ -111,5 +164,17 @@ import WeChatSimulator
 
             #expect(table.contains("10.6.6.6") && !table.contains("10.0.0.1"))
         }
+    }
+}
+
+extension Cluster {
+    fileprivate func sendAuditedRequest(to path: String, as admin: LabClient) async throws -> CurlResponse {
+        let json =
+            switch path {
+            case "/login": #"{"key":"\#(plan.adminKey)"}"#
+            case "/operate/refresh": #"{"appid":"\#(stable)"}"#
+            default: "{}"
+            }
+        return try await admin.send("POST", path, json: json, headers: ["Content-Type": "application/json"])
     }
 }
