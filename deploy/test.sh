@@ -21,7 +21,7 @@ for argument in "$@"; do
     case $argument in
     --all)
         export WXKEEPER_STRICT=1
-        packages+=(nginx)
+        packages+=(nginx libnginx-mod-stream)
         default_groups=all
         ;;
     --long) export WXKEEPER_LONG=1 ;;

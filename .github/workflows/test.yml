@@ -83,7 +83,7 @@ jobs:
           name: test-programs
 
       - run: tar -xf programs.tar
-      - run: deploy/dev/install.sh python3 nginx nutcracker
+      - run: deploy/dev/install.sh python3 nginx libnginx-mod-stream nutcracker
       - if: matrix.group == 'lint'
         run: deploy/dev/install.sh docker.io
       - run: deploy/dev/run-tests.sh ${{ matrix.group }}
