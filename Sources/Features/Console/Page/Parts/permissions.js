@@ -23,9 +23,9 @@ export function canEdit() {
   return status.can_admin && status.accepts_changes && isStatusCurrent();
 }
 
-/** Revoking a key, suspending a client and removing a subscriber need no Redis. */
+/** Revoking a key, suspending a client and removing a subscriber need no Redis, so they work on a stale node too. */
 export function canRevoke() {
-  return canEdit() || (status.can_admin && status.accepts_revocations && isStatusCurrent());
+  return canEdit() || (status.can_admin && status.accepts_revocations && !statusError);
 }
 
 /** Explains why apps and clients are read-only, or returns null if they are editable. */

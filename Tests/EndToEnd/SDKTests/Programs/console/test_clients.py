@@ -178,8 +178,8 @@ def test_rotates_with_no_grace_and_revokes_while_redis_is_down(operator, cluster
     expect(edit_button).to_be_visible()
 
     cluster.redis.kill()
-    # Through the balancer, the page would otherwise alternate between a node that has noticed and one that has not.
-    wait_until("no node accepts changes", lambda: not any(map(accepts_changes, cluster.nodes)))
+    # Nodes are stale for all but the first seconds of an outage, so that is when the buttons must work.
+    wait_until("every node is stale", lambda: all(map(is_stale, cluster.nodes)))
     page.reload()
     operator.expect_text(".view", operator.localized("You can still suspend or revoke", "目前只能暂停或吊销"))
     expect(edit_button).to_have_count(0)
@@ -233,8 +233,8 @@ def read_statuses(cluster, key):
     return [requests.get(f"{node}/token?appid=wxshop", headers=bearer(key)).status_code for node in cluster.nodes]
 
 
-def accepts_changes(node):
-    return requests.get(f"{node}/status", headers=bearer(ADMIN_KEY)).json()["accepts_changes"]
+def is_stale(node):
+    return requests.get(f"{node}/status", headers=bearer(ADMIN_KEY)).json()["stale"]
 
 
 def take_new_key(operator):
