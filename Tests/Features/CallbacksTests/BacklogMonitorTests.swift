@@ -177,7 +177,11 @@ import Testing
                 let (_, relay) = makeStore(inbox, queue)
                 let log = { FileManager.default.contents(atPath: folder + "/inbox.sqlite-wal") }
                 try await inbox.add(events: (1...50).map { event($0) })
-                await relay.reconcile(unreadable: [])
+                // An offer that times out leaves the queue marked as full too, so also wait for events in Redis.
+                try await eventually("the queue is full") {
+                    await relay.reconcile(unreadable: [])
+                    return (try? await queue.statuses(of: [event(1).key])) == [.queued]
+                }
                 try #require(relay.fullQueues == [crm])
                 let before = try #require(log())
 
