@@ -338,7 +338,10 @@ let folders: KeyValuePairs<String, [Target]> = [
     "Tests/Libraries": [
         .testTarget(name: "BasicsTests", dependencies: ["Basics", "TestSupport"]),
         .testTarget(name: "CurlClientTests", dependencies: ["Basics", "CurlClient", "TestSupport", "WeChatSimulator"]),
-        .testTarget(name: "RedisClientTests", dependencies: ["RedisClient", "TestSupport", .nioCore, .nioPosix]),
+        .testTarget(
+            name: "RedisClientTests",
+            dependencies: ["RedisClient", "TestSupport", "Threads", .nioCore, .nioPosix]
+        ),
         .testTarget(name: "ThreadsTests", dependencies: ["TestSupport", "Threads"]),
     ],
     "Tests/Platform": [

@@ -11,4 +11,11 @@ package import Threads
         // SAFETY: The thread and its executor last as long as the process.
         unsafe Self.thread.unownedExecutor
     }
+
+    /// Starts an unstructured task that stays on the actor's thread.
+    ///
+    /// A plain `Task` would run NIO's async functions on the cooperative pool, where busy routes could delay it.
+    static func startTask(_ body: @escaping @RedisActor () async -> Void) {
+        Task(executorPreference: thread) { await body() }
+    }
 }

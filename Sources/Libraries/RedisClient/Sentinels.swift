@@ -102,7 +102,7 @@
         // timeout, so the tasks always finish.
         let (results, continuation) = AsyncStream.makeStream(of: Result<Vote, RedisError>.self)
         for link in links {
-            Task {
+            RedisActor.startTask { [self] in
                 do throws(RedisError) {
                     continuation.yield(.success(try await ask(link)))
                 } catch {

@@ -17,6 +17,22 @@ func withFakeServer(_ replies: [String], _ body: (RedisEndpoint) async throws ->
     try await body(RedisEndpoint(host: "127.0.0.1", port: server.localAddress?.port ?? 0))
 }
 
+/// Runs `body` with a Redis Cluster's seed, and the server that the seed names as the master of all slots.
+func withSeed(
+    naming id: String,
+    actualID: String,
+    probeReply: String,
+    _ body: (_ seed: RedisEndpoint, _ master: RedisEndpoint) async throws -> Void
+) async throws {
+    try await withFakeServer([slots(master: actualID, port: 1), probeReply + "\r\n"]) { master in
+        try await withFakeServer([slots(master: id, port: master.port)]) { seed in try await body(seed, master) }
+    }
+}
+
+private func slots(master id: String, port: Int) -> String {
+    "*1\r\n*3\r\n:0\r\n:16383\r\n*3\r\n+127.0.0.1\r\n:\(port)\r\n+\(id)\r\n"
+}
+
 private final class CannedReplies: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 

@@ -36,19 +36,4 @@ import Testing
             }
         }
     }
-
-    private func withSeed(
-        naming id: String,
-        actualID: String,
-        probeReply: String,
-        _ body: (_ seed: RedisEndpoint, _ master: RedisEndpoint) async throws -> Void
-    ) async throws {
-        try await withFakeServer([slots(master: actualID, port: 1), probeReply + "\r\n"]) { master in
-            try await withFakeServer([slots(master: id, port: master.port)]) { seed in try await body(seed, master) }
-        }
-    }
-
-    private func slots(master id: String, port: Int) -> String {
-        "*1\r\n*3\r\n:0\r\n:16383\r\n*3\r\n+127.0.0.1\r\n:\(port)\r\n+\(id)\r\n"
-    }
 }

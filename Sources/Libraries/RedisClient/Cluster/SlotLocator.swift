@@ -1,5 +1,6 @@
 import Basics
 import Certificates
+import NIOCore
 import Threads
 
 /// Finds the master of one slot in a Redis Cluster.
@@ -49,13 +50,17 @@ import Threads
         // Use unstructured tasks, because a task group would wait for an unresponsive server. Each step has a timeout,
         // so the tasks always finish.
         let (attempts, continuation) = AsyncStream.makeStream(of: Attempt.self)
-        let launcher = Task {
-            for server in servers {
-                Task { continuation.yield(await ask(server)) }
-                guard await Task.pause(for: Self.headStart) else { return }
+        // `Task.pause` would wait for the cooperative pool.
+        let timers = servers.enumerated().map { position, server in
+            RedisActor.thread.loop.scheduleTask(in: TimeAmount(Self.headStart * position)) {
+                RedisActor.startTask { continuation.yield(await self.ask(server)) }
             }
         }
-        defer { launcher.cancel() }
+        defer {
+            for timer in timers {
+                timer.cancel()
+            }
+        }
 
         var masterError: RedisError?
         var otherErrors: [RedisError] = []

@@ -96,7 +96,7 @@ import Threads
     private func startAttempt() -> EventLoopFuture<Outcome> {
         let promise = RedisActor.thread.loop.makePromise(of: Outcome.self)
         attempt = promise.futureResult
-        Task {
+        RedisActor.startTask { [self] in
             let outcome = await reconnect()
             attempt = nil
             promise.succeed(outcome)
