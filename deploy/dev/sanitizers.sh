@@ -25,7 +25,11 @@ run_tests() {
 find_races() {
     local library=$PWD/.build/mutex-for-tsan.so
     clang -O1 -Wall -Werror -shared -fPIC -o "$library" deploy/dev/mutex-for-tsan.c
-    TSAN_OPTIONS=halt_on_error=1 run_tests thread "$server_modules|WeChatAPI" "$library"
+    # The sanitizer cannot see reference counts. It reports a write in place after a reader has released its copy.
+    local suppressions=$PWD/.build/false-races
+    echo 'race:KeeperCore8SnapshotV5apply' >"$suppressions"
+    TSAN_OPTIONS="halt_on_error=1 suppressions='$suppressions'" \
+        run_tests thread "$server_modules|WeChatAPI" "$library"
 }
 
 find_bad_accesses() {
