@@ -30,7 +30,7 @@ standard_groups=("${concurrent_groups[@]}" modules cluster callbacks)
 all_groups=("${standard_groups[@]}" sdks lint)
 
 # These match test ids, which look like Module.Suite/`name`().
-simulations='AlarmsTests\.NotifierTests|KeeperRegistryTests\.RandomHistoryTests'
+simulations='AlarmsTests\.NotifierTests|CallbacksTests\.DeliverySchedulerTests|KeeperRegistryTests\.RandomHistoryTests'
 # The simulations hold every thread for minutes, so the rules that wait for a script run among the modules.
 rules='TidyTests\.(?!SecretStepTests|InstallScriptTests)'
 computing="^((KeeperCore|ClusterSimulation)Tests\.|$rules|$simulations)"

@@ -109,17 +109,12 @@ package final class EventBroker: Sendable {
     ///
     /// A node that has never had a subscriber or a push touches neither Redis nor the disk.
     package func run() async {
-        let duty: @Sendable () -> DeliveryDuty = { self.duty }
         await withDiscardingTaskGroup { group in
-            group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, duty: duty) }
+            group.addTask { await self.dispatcher.run(currentContext: self.deliveryContext) }
+            group.addTask { await self.startDeliveriesOnceInUse() }
             if store.shared != nil {
-                group.addTask {
-                    let isPolling = { self.isInUse && (!duty().isEmpty || self.pullQueues.hasWaitingFetches) }
-                    await self.dispatcher.run(.redis, isPolling: isPolling, duty: duty)
-                }
                 group.addTask { await self.everySecond(self.subscribeToHints) }
             }
-            group.addTask { await self.everySecond(self.dispatcher.wake) }
             if isInUse {
                 group.addTask { try? await self.store.reencryptInbox() }
             }
@@ -138,7 +133,7 @@ package final class EventBroker: Sendable {
     ///
     /// Deliveries that outlast `timeout` are aborted and retried later.
     package func finish(within timeout: Duration) async {
-        dispatcher.stop()
+        dispatcher.post(.stopping)
         guard isInUse else { return }
 
         await withTimeout(timeout) {
@@ -153,6 +148,12 @@ package final class EventBroker: Sendable {
         if count > 0 {
             logger.log(.eventsLeftOnDisk(count: count))
         }
+    }
+
+    private func deliveryContext() -> DeliveryScheduler.Context {
+        let duty = duty
+        let needsRedis = store.shared != nil && (!duty.isEmpty || pullQueues.hasWaitingFetches)
+        return DeliveryScheduler.Context(directory: directory.value, duty: duty, needsRedis: needsRedis, now: .now)
     }
 
     private var duty: DeliveryDuty {
@@ -203,7 +204,7 @@ package final class EventBroker: Sendable {
     /// Schedules an immediate retry for a subscriber's events, both on this node's disk and in Redis.
     package func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
         try await store.inbox.retryNow(subscriber)
-        dispatcher.retryNow(subscriber)
+        dispatcher.post(.retryRequested(subscriber))
         try await store.shared?.retryNow(subscriber)
     }
 
@@ -238,9 +239,16 @@ package final class EventBroker: Sendable {
         } while await Task.pause(untilNext: Self.roundPeriod)
     }
 
+    private func startDeliveriesOnceInUse() async {
+        while !isInUse {
+            guard await Task.pause(untilNext: Self.roundPeriod) else { return }
+        }
+        dispatcher.post(.started)
+    }
+
     /// Without the subscription, events from other nodes only wait for the next slow poll, so errors are ignored.
     private func subscribeToHints() async {
-        try? await store.reachableQueue?.subscribeToHints { [dispatcher] in dispatcher.hurry() }
+        try? await store.reachableQueue?.subscribeToHints { [dispatcher] in dispatcher.post(.queued) }
     }
 
     private func refreshBacklog() async {

@@ -23,9 +23,8 @@ import Testing
         return (breaker, probes)
     }
 
-    @Test(arguments: [DeliveryFailure.noConnection, .status(502), .timedOut])
-    func `probes are one second apart at first, and then 25`(failure: DeliveryFailure) {
-        let probes = outage(failure).probes
+    @Test func `probes of an unreachable subscriber are one second apart at first, and then 25`() {
+        let probes = outage(.noConnection).probes
         let gaps = zip(probes.dropFirst(), probes).map(-)
 
         #expect(probes.first == 1)
@@ -45,7 +44,7 @@ import Testing
 
     @Test(arguments: [DeliveryFailure.status(500), .broken, .timedOut, .unreadable])
     func `a rejected event holds up neither new events nor a probe`(failure: DeliveryFailure) {
-        var breaker = outage(.noConnection).breaker
+        var breaker = CircuitBreaker()
         breaker.record(failure, at: start + 3600)
 
         #expect(breaker.allowance(at: start + 3600) == .newEvents)
@@ -76,7 +75,7 @@ import Testing
         #expect(breaker.allowance(at: start + 3601) == .all)
     }
 
-    @Test func `a rejected probe is followed by the newest event, and then by no other retry`() {
+    @Test func `the newest event takes one probe, and then the other retries continue`() {
         var breaker = outage(.status(500)).breaker
         breaker.recordProbe(.retries, at: start + 3700)
         breaker.record(.status(500), at: start + 3700)
@@ -84,6 +83,7 @@ import Testing
         #expect(breaker.allowance(at: start + 3701) == .probe(.newest))
         breaker.recordProbe(.newest, at: start + 3701)
         #expect(breaker.allowance(at: start + 3701) == .newEvents)
+        #expect(breaker.allowance(at: start + 3800) == .probe(.retries))
     }
 
     @Test func `setting the clock back does not prolong the wait`() {

@@ -12,39 +12,39 @@ import Testing
 
     @Test func `a lane claims only as many events as it can send`() {
         var lane = Lane()
-        lane.add(events(lane.availableSlots(at: start), age: 60), at: start)
+        lane.add(events(lane.nextClaim(at: start).limit, age: 60), at: start)
         var count = 0
         while lane.next(at: start) != nil {
             count += 1
         }
 
         #expect(count == 16)
-        #expect(lane.availableSlots(at: start) == 0)
-        lane.finish(event(3).id, failure: nil, at: start)
-        #expect(lane.availableSlots(at: start + 1) == 1)
+        #expect(lane.nextClaim(at: start).limit == 0)
+        lane.finish(event(3), failure: nil, at: start)
+        #expect(lane.nextClaim(at: start + 1).limit == 1)
     }
 
     @Test func `attempts are rate limited while a subscriber is down`() {
         var lane = Lane()
         var attempts = 0
-        while lane.availableSlots(at: start) > 0, attempts < 1000 {
-            lane.add(events(lane.availableSlots(at: start), age: 60), at: start)
+        while lane.nextClaim(at: start).limit > 0, attempts < 1000 {
+            lane.add(events(lane.nextClaim(at: start).limit, age: 60), at: start)
             while let event = lane.next(at: start) {
-                lane.finish(event.id, failure: .noConnection, at: start)
+                lane.finish(event, failure: .noConnection, at: start)
                 attempts += 1
             }
         }
 
         #expect(attempts == 48)
-        #expect(lane.availableSlots(at: start + 1) == 16)
-        #expect(lane.availableSlots(at: start - 3600) == 16, "setting the clock back must not extend the pause")
+        #expect(lane.nextClaim(at: start + 1).limit == 16)
+        #expect(lane.nextClaim(at: start - 3600).limit == 16, "setting the clock back must not extend the pause")
     }
 
     @Test func `claims rotate through every source and kind of event`() {
         var lane = Lane()
         var turns: Set<String> = []
         for number in 1...4 {
-            turns.insert("\(lane.nextTurn.sources[0]) \(lane.nextTurn.first)")
+            turns.insert("\(lane.sources[0]) \(lane.nextClaim(at: start).first)")
             lane.add([event(number)], at: start)
         }
 

@@ -1,16 +1,16 @@
 import Basics
 import FoundationEssentials
 
-/// Holds back the events of a subscriber that is down, and probes it now and then.
+/// Holds back the events of a subscriber that is down, and probes it with one event at a time.
 ///
 /// It does no I/O and never reads the clock.
 ///
-/// A subscriber is down if its last attempt failed, and none has succeeded for a while. If we could not connect, the
-/// event cannot be the cause, so all events wait. Any other failure may be about that one event. Then only the retries
-/// wait, and each new event still gets its first attempt.
+/// A subscriber is down if its last attempt failed, and none has succeeded for a while. There are two cases:
 ///
-/// A probe is the retry that has waited longest. If the subscriber is reachable, the newest event follows, because the
-/// events that it always rejects pile up at the old end of its queue.
+/// - We could not connect. The event cannot be the cause, so all events wait, and the probes back off.
+/// - The subscriber is *rejecting*. Any such failure may be about that one event, so each new event still gets its first
+///   attempt, and the probes work through the retries at a steady pace. Now and then the newest event goes first,
+///   because the events that are always rejected pile up at the old end of the queue.
 struct CircuitBreaker {
     /// The events that may be attempted.
     enum Allowance: Equatable {
@@ -23,56 +23,74 @@ struct CircuitBreaker {
 
     private struct Outage {
         let start: Date
-        let isUnreachable: Bool
+        var lastFailure: DeliveryFailure
         var lastProbe: Date
-        /// Whether the last probe has yet to be followed by the newest event.
-        var wantsNewest = false
+        var lastProbeOfNewest: Date
 
-        func isProbeDue(at now: Date) -> Bool {
-            hasPassed(StoredEvent.backoff(since: start, now: lastProbe), since: lastProbe, at: now)
+        var isUnreachable: Bool { lastFailure.isBeforeRequest }
+
+        func hasBackedOff(since probe: Date, at now: Date) -> Bool {
+            now.hasPassed(StoredEvent.backoff(since: start, now: probe), since: probe)
         }
     }
 
-    /// How long a success keeps the breaker closed.
+    /// How long a sign of life keeps the breaker closed.
     ///
     /// This exceeds the longest backoff, so that every waiting event comes due, even behind many rejected ones.
     private static let gracePeriod = Duration.seconds(30)
+    /// The pace of probes for a rejecting subscriber: just under the half second at which the scheduler wakes for them.
+    private static let minProbeInterval = Duration.milliseconds(450)
+    /// The pace that all rejecting subscribers share, so that hundreds of them cost little more than a few.
+    private static let sharedProbeInterval = Duration.milliseconds(50)
 
-    private var lastSuccess = Date.distantPast
+    private var lastSignOfLife = Date.distantPast
     private var outage: Outage?
 
     /// Whether the last attempt could not connect.
     var isUnreachable: Bool { outage?.isUnreachable == true }
 
-    func allowance(at now: Date) -> Allowance {
-        guard let outage, Self.hasPassed(Self.gracePeriod, since: lastSuccess, at: now) else { return .all }
+    /// Whether the subscriber is down although it accepts connections.
+    func isRejecting(at now: Date) -> Bool {
+        currentOutage(at: now)?.isUnreachable == false
+    }
 
-        if outage.isProbeDue(at: now) { return .probe(.retries) }
-        if outage.wantsNewest { return .probe(.newest) }
-        return outage.isUnreachable ? .nothing : .newEvents
+    /// - Parameter rejectingCount: How many rejecting subscribers this node is probing.
+    func allowance(at now: Date, rejectingCount: Int = 1) -> Allowance {
+        guard let outage = currentOutage(at: now) else { return .all }
+        let hasBackedOff = outage.hasBackedOff(since: outage.lastProbe, at: now)
+        if outage.isUnreachable { return hasBackedOff ? .probe(.retries) : .nothing }
+
+        let interval = max(Self.minProbeInterval, Self.sharedProbeInterval * rejectingCount)
+        guard hasBackedOff || now.hasPassed(interval, since: outage.lastProbe) else { return .newEvents }
+
+        let wasLastProbeNewest = outage.lastProbeOfNewest == outage.lastProbe
+        let isNewestDue = !wasLastProbeNewest && outage.hasBackedOff(since: outage.lastProbeOfNewest, at: now)
+        return .probe(isNewestDue ? .newest : .retries)
     }
 
     mutating func recordProbe(_ kind: Claim.Kind, at now: Date) {
-        guard var outage else { return }
+        outage?.lastProbe = now
         if kind == .newest {
-            outage.wantsNewest = false
-        } else {
-            outage.lastProbe = now
-            outage.wantsNewest = !outage.isUnreachable
+            outage?.lastProbeOfNewest = now
         }
-        self.outage = outage
     }
 
     /// Records the result of an attempt, where nil means that the event was delivered.
     mutating func record(_ failure: DeliveryFailure?, at now: Date) {
         guard let failure else {
-            lastSuccess = now
+            lastSignOfLife = now
             outage = nil
             return
         }
-        // A subscriber that has started to accept connections deserves a fresh backoff.
-        if outage?.isUnreachable != failure.isBeforeRequest {
-            outage = Outage(start: now, isUnreachable: failure.isBeforeRequest, lastProbe: now)
+        // The program is back, even though it does not want this event.
+        if failure.isFromProgram, outage?.lastFailure.isFromProgram == false {
+            lastSignOfLife = now
+        }
+        if outage?.isUnreachable == failure.isBeforeRequest {
+            outage?.lastFailure = failure
+        } else {
+            // A subscriber that has started or stopped accepting connections deserves a fresh backoff.
+            outage = Outage(start: now, lastFailure: failure, lastProbe: now, lastProbeOfNewest: now)
         }
     }
 
@@ -80,13 +98,12 @@ struct CircuitBreaker {
     mutating func retry(at now: Date) {
         outage?.lastProbe = .distantPast
         if outage?.isUnreachable == false {
-            lastSuccess = now
+            lastSignOfLife = now
         }
     }
 
-    /// Also true if the clock was set back, which must not prolong a wait.
-    private static func hasPassed(_ duration: Duration, since time: Date, at now: Date) -> Bool {
-        now < time - 1 || now >= time + duration.inSeconds
+    private func currentOutage(at now: Date) -> Outage? {
+        now.hasPassed(Self.gracePeriod, since: lastSignOfLife) ? outage : nil
     }
 }
 
@@ -98,5 +115,12 @@ extension Claim {
         case .newEvents: Claim(limit: limit, duration: duration, first: .new, isExclusive: true)
         case .nothing: Claim(limit: 0)
         }
+    }
+}
+
+extension Date {
+    /// Whether `duration` has passed since `start`, or the clock was set back, which must not prolong a wait.
+    func hasPassed(_ duration: Duration, since start: Date) -> Bool {
+        self < start - 1 || self >= start + duration.inSeconds
     }
 }

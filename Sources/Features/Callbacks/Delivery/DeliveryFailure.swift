@@ -38,6 +38,12 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     /// Whether the attempt failed before the event was sent, so that any other event would have failed too.
     var isBeforeRequest: Bool { isConnectionFailure && self != .broken }
 
+    /// Whether the subscriber's own program responded, rather than a proxy that could not get a response from it.
+    var isFromProgram: Bool {
+        guard case .status(let status) = self else { return false }
+        return !(502...504).contains(status)
+    }
+
     /// Whether the event was delivered but its reply was dropped.
     package var isReplyFailure: Bool { [.unusableReply, .lateReply, .lateWithoutReply].contains(self) }
 }

@@ -1,7 +1,7 @@
 import Basics
 import FoundationEssentials
 
-/// Decides when to claim and send a subscriber's events.
+/// Decides what to claim for one subscriber, when to send it, and when to retry it.
 ///
 /// It does no I/O and never reads the clock.
 struct Lane {
@@ -10,46 +10,67 @@ struct Lane {
         case redis
     }
 
+    struct ClaimRequest {
+        var claim: Claim
+        let source: Source
+        let allowance: CircuitBreaker.Allowance
+        let time: Date
+    }
+
     /// How often a busy node looks for due events.
     static let pollPeriod = Duration.milliseconds(100)
     /// After this many failures the lane pauses for the rest of the second, to avoid spinning while a subscriber is
     /// down.
     private static let maxFailuresPerSecond = 48
     /// Claims rotate through these priorities, so that no kind of event can starve another.
-    private static let turns: [(sources: [Source], first: Claim.Kind)] = [
+    private static let priorities: [(sources: [Source], first: Claim.Kind)] = [
         ([.redis, .disk], .new), ([.disk, .redis], .retries), ([.disk, .redis], .new), ([.redis, .disk], .retries),
     ]
 
-    private var window = SendWindow<StoredEvent>()
+    var breaker = CircuitBreaker()
+    /// The claim whose events `add` is waiting for.
+    var pendingClaim: ClaimRequest?
     private(set) var lastClaim = Date.distantPast
-    private var turn = 0
-    private var failureCount = 0
-    /// The second that `failureCount` applies to.
-    private var failureSecond = 0
     /// Whether the last request timed out.
     private(set) var isHanging = false
 
-    /// The order in which the next claim tries the sources, and the kind of event that it prefers.
-    var nextTurn: (sources: [Source], first: Claim.Kind) { Self.turns[turn] }
+    private var window = SendWindow<StoredEvent>()
+    private var retries = RetrySpreader()
+    private var priority = 0
+    private var failureCount = 0
+    /// The second that `failureCount` applies to.
+    private var failureSecond = 0
 
-    /// Whether there is nothing to send and nothing in flight.
-    var isIdle: Bool { window.isEmpty }
+    /// Whether nothing is being claimed, waiting to be sent, or in flight.
+    var isIdle: Bool { pendingClaim == nil && window.isEmpty }
 
-    /// How many events to claim now.
-    func availableSlots(at now: Date) -> Int {
+    /// The order in which the next claim tries the sources.
+    var sources: [Source] {
+        // Any event will do to test a connection, and claiming one in Redis writes nothing to the disk.
+        breaker.isUnreachable ? [.redis, .disk] : Self.priorities[priority].sources
+    }
+
+    /// Returns the claim that would fill the window, with a limit of zero if the lane should wait.
+    func nextClaim(at now: Date) -> Claim {
         let isBackingOff = failureCount >= Self.maxFailuresPerSecond && now.unixSeconds == failureSecond
         // A claim costs the store about the same for one event as for eight.
-        let shouldClaim = window.availableSlots >= window.size / 2 || now >= lastClaim + Self.pollPeriod.inSeconds
-        return shouldClaim && !isBackingOff ? window.availableSlots : 0
+        let isWorthwhile = window.availableSlots >= window.size / 2 || now.hasPassed(Self.pollPeriod, since: lastClaim)
+        let shouldClaim = pendingClaim == nil && isWorthwhile && !isBackingOff
+        return Claim(limit: shouldClaim ? window.availableSlots : 0, first: Self.priorities[priority].first)
     }
 
     /// Adds the events that a claim returned.
     mutating func add(_ events: [StoredEvent], at now: Date) {
+        let request = pendingClaim
+        pendingClaim = nil
         lastClaim = now
-        if !events.isEmpty {
-            turn = (turn + 1) % Self.turns.count
-        }
+        guard !events.isEmpty else { return }
+
+        priority = (priority + 1) % Self.priorities.count
         window.add(events, receivedAt: \.receivedAt, at: now)
+        if let request, case .probe(let kind) = request.allowance {
+            breaker.recordProbe(kind, at: request.time)
+        }
     }
 
     /// Returns the next event to send, if any.
@@ -59,15 +80,22 @@ struct Lane {
         window.next(at: now)
     }
 
-    mutating func finish(_ eventID: String, failure: DeliveryFailure?, at now: Date) {
-        window.finish(eventID, isDelivered: failure == nil, at: now)
+    /// Records the result of an attempt, and returns the delay before the next, which is zero after a delivery.
+    @discardableResult
+    mutating func finish(_ event: StoredEvent, failure: DeliveryFailure?, at now: Date) -> Duration {
+        window.finish(event.id, isDelivered: failure == nil, at: now)
+        breaker.record(failure, at: now)
         isHanging = failure == .timedOut
-        guard failure != nil else { return }
+        guard failure != nil else {
+            retries = RetrySpreader()
+            return .zero
+        }
 
         if now.unixSeconds != failureSecond {
             failureCount = 0
             failureSecond = now.unixSeconds
         }
         failureCount += 1
+        return retries.delay(for: event, at: now)
     }
 }

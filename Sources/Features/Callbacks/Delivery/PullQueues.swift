@@ -44,17 +44,16 @@ package final class PullQueues: Sendable {
         waitingFetchCount.add(1, ordering: .relaxed)
         defer { waitingFetchCount.subtract(1, ordering: .relaxed) }
 
+        let source: Lane.Source = store.shared == nil ? .disk : .redis
         var claimed = try await claimForClient(from: subscriber.id)
         while claimed.isEmpty, keepsWaiting() {
             // Ask again after the pause, so that no event is claimed for a client that has left.
             guard await Task.pause(for: Lane.pollPeriod), keepsWaiting() else { break }
-            guard dispatcher.hasDueEvents(for: subscriber.id, in: store.shared == nil ? .disk : .redis) else {
-                continue
-            }
+            guard dispatcher.hasDueEvents(for: subscriber.id, in: source) else { continue }
             claimed = try await claimForClient(from: subscriber.id)
             if claimed.isEmpty {
-                // Another request was faster. Without a new poll, we would keep claiming for up to a second.
-                dispatcher.wake()
+                // Another request was faster. We would otherwise keep claiming until the next poll.
+                dispatcher.post(.pulledNothing(subscriber.id, source))
             }
         }
 

@@ -109,7 +109,7 @@ final class PushAcceptor: Sendable {
 
     private func enqueue(_ arrival: Arrival) async -> Arrival.Outcome? {
         let outcome = await store.store(arrival)
-        dispatcher.hurry()
+        dispatcher.post(.queued)
         return outcome
     }
 
@@ -149,7 +149,7 @@ final class PushAcceptor: Sendable {
         }
 
         let (replies, caller) = AsyncStream<PassiveReply>.makeStream()
-        jobs.continuation.yield { [self, store] in
+        jobs.continuation.yield { [self] in
             defer { extendLifetime(slot) }
             let failure: DeliveryFailure?
             do throws(DeliveryFailure) {
@@ -163,15 +163,20 @@ final class PushAcceptor: Sendable {
 
             recordReply(of: replier, to: request, failure: failure)
             if let event = request.arrival.events.first(where: { $0.subscriber == replier.id }) {
-                // Settle in a separate job, so that we do not hold the slot and the push while waiting for storage.
-                let isDelivered = failure?.isReplyFailure ?? true
-                if isDelivered {
-                    dispatcher.recordDelivery(to: replier.id)
-                }
-                jobs.continuation.yield { await store.settle(event, isDelivered: isDelivered) }
+                settle(event, isDelivered: failure?.isReplyFailure ?? true)
             }
         }
         return await withTimeout(deadline - .now) { await replies.first { _ in true } }
+    }
+
+    /// Uses a separate job, so that we do not hold the slot and the push while waiting for storage.
+    private func settle(_ event: StoredEvent, isDelivered: Bool) {
+        if isDelivered {
+            dispatcher.post(.replied(event.subscriber))
+        }
+        let backoff = StoredEvent.backoff(since: event.receivedAt, now: .now)
+        let settlement: Settlement = isDelivered ? .delivered(event.key) : .postponed(event.key, by: backoff)
+        jobs.continuation.yield { [store] in await store.settle(settlement) }
     }
 
     // MARK: Test messages

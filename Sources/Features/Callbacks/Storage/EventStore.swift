@@ -197,6 +197,22 @@ final class EventStore: Sendable {
 
     // MARK: Deliveries
 
+    /// Claims events for this node to deliver, or none if the source fails.
+    ///
+    /// Call `settle` for each of them.
+    func claimForDelivery(_ claim: Claim, from subscriber: Subscriber.ID, in source: Lane.Source) async -> [StoredEvent]
+    {
+        switch source {
+        case .redis:
+            let events = try? await shared?.claim(claim, from: subscriber)
+            return register(events ?? [])
+        case .disk:
+            let events = try? await inbox.claim(claim, from: subscriber)
+            // Offer the events to Redis first. It may have room by now, or a receipt from another node.
+            return register(await offerReturningRejected(events ?? []))
+        }
+    }
+
     /// Offers claimed rows to Redis and records the result.
     ///
     /// - Returns: The events that Redis did not accept. They remain claimed.
@@ -219,7 +235,7 @@ final class EventStore: Sendable {
     }
 
     /// Marks claimed events as in flight on this node, and returns the ones that were not already in flight.
-    func register(_ events: [StoredEvent]) -> [StoredEvent] {
+    private func register(_ events: [StoredEvent]) -> [StoredEvent] {
         state.withLock { state in
             events.filter { state.claims.insert($0.key).inserted }
         }
@@ -234,13 +250,10 @@ final class EventStore: Sendable {
         await record(claims.map { .postponed($0, by: Claim.nodeDuration) })
     }
 
-    /// Releases the claim on a registered event, and schedules a retry unless it was delivered.
-    ///
-    /// - Parameter backsOff: Pass false if another node will make the next attempt.
-    func settle(_ event: StoredEvent, isDelivered: Bool, backsOff: Bool = true) async {
-        let delay = backsOff ? StoredEvent.backoff(since: event.receivedAt, now: .now) : StoredEvent.minBackoff
-        await record([isDelivered ? .delivered(event.key) : .postponed(event.key, by: delay)])
-        state.withLock { _ = $0.claims.remove(event.key) }
+    /// Records the result of an attempt, and releases the claim on its event.
+    func settle(_ settlement: Settlement) async {
+        await record([settlement])
+        state.withLock { _ = $0.claims.remove(settlement.key) }
     }
 
     /// Writes settlements to both the disk and Redis, because either may hold a copy of the event.

@@ -190,7 +190,7 @@ package final class SharedQueue: Sendable {
 
     /// Calls `onHint` when a queue gets its first new event, after any node's `retryNow`, and on subscribing.
     ///
-    /// Call this regularly to restore a lost subscription. Hints can be lost, and nodes of 1.0.0-rc.1 send none.
+    /// Call this regularly to restore a lost subscription. Hints can be lost.
     func subscribeToHints(_ onHint: @escaping @Sendable () -> Void) async throws(StoreError) {
         try await hintConnection.subscribe(to: prefix + "hints", onMessage: onHint)
     }

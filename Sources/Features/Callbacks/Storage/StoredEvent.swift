@@ -120,6 +120,12 @@ enum Settlement: Sendable {
     ///
     /// A longer one means that a clock was set back, so the event is made due immediately.
     static let maxDelay = Duration.seconds(120)
+
+    var key: StoredEvent.Key {
+        switch self {
+        case .delivered(let key), .postponed(let key, _): key
+        }
+    }
 }
 
 extension Subscriber.ID {
