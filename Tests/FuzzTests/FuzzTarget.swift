@@ -130,7 +130,7 @@ enum FuzzTarget: String, CaseIterable {
 
     private func parseRedisRecord(_ input: [UInt8]) -> Bool {
         let record = try? JSON.decode(Record.self, from: input)
-        let member = try? JSON.decode(Member.self, from: input)
+        let member = try? JSON.decode(NodeStatus.self, from: input)
         return record != nil || member != nil
     }
 

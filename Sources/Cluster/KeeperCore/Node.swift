@@ -57,7 +57,7 @@ package struct Node: Sendable {
     ///   - seed: the seed for call ids, which must be random and different for every start.
     ///   - fingerprint: hashes a token, and must be the same function on every node of the cluster.
     package init(
-        me: Member,
+        me: NodeStatus,
         apps: [AppSpec],
         schedule: Schedule,
         isSingleNode: Bool = false,
@@ -224,7 +224,7 @@ package struct Node: Sendable {
     }
 
     /// The node that led last or, if this node cannot read the lease, the leader that its peers name.
-    private var lastLeader: Member? {
+    private var lastLeader: NodeStatus? {
         guard storeHealth.isStoreUnavailable, let named = context.view.leaderNamedByPeers else { return lease.holder }
         return named.name == state.me.name ? lease.holder : named
     }
@@ -394,9 +394,9 @@ package struct Node: Sendable {
         resign(reason, to: successor)
     }
 
-    private mutating func resign(_ reason: Notice.Resignation, to successor: Member?) {
+    private mutating func resign(_ reason: Notice.Resignation, to successor: NodeStatus?) {
         if context.situation.isLeader {
-            state.me.handover = successor.map { Member.Handover(epoch: lease.epoch, successor: $0.incarnation) }
+            state.me.handover = successor.map { NodeStatus.Handover(epoch: lease.epoch, successor: $0.incarnation) }
         }
         lease.resign(reason, &context)
         nextTick = context.now
@@ -447,7 +447,7 @@ package struct Node: Sendable {
         // Failed ticks may still reach the store, and would keep renewing a lease that this node cannot use.
         let hasLostStore = storeHealth.hasBeenFailing(for: context.schedule.ttl, at: now)
 
-        var tick = Tick(member: state.me)
+        var tick = Tick(status: state.me)
         tick.isLeaving = state.isDraining
         tick.releasesLease = hasLostStore || lease.hasResigned(at: now)
         tick.cursor = reads.cursor
@@ -583,14 +583,14 @@ package struct Node: Sendable {
         state.heartbeats = reply.members
         tracker.observe(heartbeats: reply.members, readAt: sentAt)
         for seen in reply.members {
-            context.situation.maxCallWindow = max(context.situation.maxCallWindow, seen.member.callWindow)
+            context.situation.maxCallWindow = max(context.situation.maxCallWindow, seen.status.callWindow)
         }
 
         // Our previous tick wrote the entry with our name, so any other process shown there has ticked since.
         let hasTickedBefore = reads.cursor != nil
         if hasTickedBefore, !state.isDraining, let other = reply.members.last(where: hasDuplicateName) {
             let until = context.now + Schedule.duplicateNameRetention
-            state.duplicateName = NodeState.DuplicateName(address: other.member.address, until: until)
+            state.duplicateName = NodeState.DuplicateName(address: other.status.address, until: until)
         }
         if let holder = reply.holder, holder.appsDigest != state.me.appsDigest {
             state.awaitsLeader = false
@@ -599,7 +599,7 @@ package struct Node: Sendable {
 
     /// Whether the entry belongs to another live process with this node's name.
     private func hasDuplicateName(_ seen: SeenMember) -> Bool {
-        seen.member.name == state.me.name && seen.member.incarnation != state.me.incarnation && !seen.isMissing
+        seen.status.name == state.me.name && seen.status.incarnation != state.me.incarnation && !seen.isMissing
     }
 
     private mutating func observeRecords(_ ids: [CredentialID], in reply: StoreReply, sentAt: Instant) {

@@ -24,7 +24,7 @@ struct NodeContext {
     /// The node that led last, whether or not its lease has expired, or the one that acts for it.
     ///
     /// See `Duty`.
-    var lastLeader: Member?
+    var lastLeader: NodeStatus?
     var leaseEnd = Instant.origin
     /// When this node last lost the store.
     var outageStart = Instant.origin
@@ -43,7 +43,7 @@ struct NodeContext {
     var hasLeader: Bool { lastLeader != nil && now < leaseEnd }
 
     /// The node that led last, unless that is this one.
-    var otherLastLeader: Member? { lastLeader?.incarnation == incarnation ? nil : lastLeader }
+    var otherLastLeader: NodeStatus? { lastLeader?.incarnation == incarnation ? nil : lastLeader }
 
     /// When this node stops waiting for the last leader's response and starts fetching by itself.
     var leaderResponseDeadline: Instant {
@@ -80,7 +80,7 @@ struct NodeContext {
     var nextFastCheck: Instant { now + max(schedule.fastCheckInterval, checkRound) }
 
     /// The peer whose turn it is.
-    func successor(after failures: some Collection<Turns.Failure>) -> Member? {
+    func successor(after failures: some Collection<Turns.Failure>) -> NodeStatus? {
         turns.successor(after: failures, among: eligibleCandidates, at: now)
     }
 
@@ -88,7 +88,7 @@ struct NodeContext {
     ///
     /// Requires at least two followers, all of which must agree, or the lease could go to one whose own network is bad.
     /// Ignores our own `unreachablePeers`, which lists every peer if our link is bad in both directions.
-    var successorIfUnreachable: Member? {
+    var successorIfUnreachable: NodeStatus? {
         let followers = view.candidates
         guard followers.count >= 2, followers.allSatisfy({ $0.unreachablePeers.contains(name) }) else { return nil }
 
@@ -100,7 +100,7 @@ struct NodeContext {
     /// The candidates that could do this node's work.
     ///
     /// A peer with fewer apps could not, because it would neither fetch the missing tokens nor hand back.
-    private var eligibleCandidates: [Member] { view.candidates.filter { $0.hasStore && $0.appCount >= appCount } }
+    private var eligibleCandidates: [NodeStatus] { view.candidates.filter { $0.hasStore && $0.appCount >= appCount } }
 
     func storeTime(at moment: Instant) -> Instant? { knowsStoreOffset ? moment + storeOffset : nil }
 
@@ -111,7 +111,7 @@ struct NodeContext {
 
     mutating func note(_ notice: Notice) { actions.append(.note(notice)) }
 
-    mutating func forward(_ request: RefreshRequest, to node: Member) -> Forward {
+    mutating func forward(_ request: RefreshRequest, to node: NodeStatus) -> Forward {
         let forward = Forward(request: request, node: node, sentAt: now)
         actions.append(.forward(forward))
         return forward

@@ -62,7 +62,7 @@ package struct Schedule: Equatable, Sendable {
     ///
     /// It does not depend on `ttl`, so that a node with a long lease does not look dead to one with a short lease.
     static let tickPeriod = Duration.milliseconds(350)
-    /// The granularity of `Member.tickedAt`.
+    /// The granularity of `NodeStatus.tickedAt`.
     static let stampPeriod = Duration.seconds(5)
     /// A heartbeat is a replay if its holder's `tickedAt` is older than this.
     static let maxStampAge = stampPeriod * 3

@@ -280,7 +280,7 @@ package final class NodeService: Sendable {
     // MARK: Details
 
     private static func makeNode(_ configuration: Configuration, file: Directory) -> Node {
-        var me = Member(
+        var me = NodeStatus(
             name: configuration.node.id,
             incarnation: .random(in: 1 ... .max),
             address: configuration.node.advertise.text

@@ -35,7 +35,7 @@ package final class ProcessDetails: Sendable {
     }
 
     /// Copies the details into `member`.
-    func fillIn(_ member: inout Member) {
+    func fillIn(_ member: inout NodeStatus) {
         member.version = version
         member.secrets = secrets.withLock { $0 }
         member.hasUnsavedKeyUses = hasUnsavedKeyUses.load(ordering: .relaxed)

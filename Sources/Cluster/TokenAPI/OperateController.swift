@@ -184,11 +184,11 @@ struct OperateController: Sendable {
         return Response(json: TestSent(node: node.state.me.name, response: delivery.response))
     }
 
-    private func member(named name: NodeName) throws(APIError) -> Member {
-        guard let status = node.cluster[name] else {
+    private func member(named name: NodeName) throws(APIError) -> NodeStatus {
+        guard let member = node.cluster[name] else {
             throw APIError(.notFound, .unknownMember(name, members: node.cluster.members.map(\.name)))
         }
-        return status.member
+        return member.status
     }
 
     /// Returns the member that the body's `to` names, if any.
@@ -201,7 +201,7 @@ struct OperateController: Sendable {
         return try member(named: NodeName(body.require("to", maxBytes: Self.maxNameBytes))).name
     }
 
-    private func testFetches(on member: Member) async throws(APIError) -> FetchTest? {
+    private func testFetches(on member: NodeStatus) async throws(APIError) -> FetchTest? {
         if member.name == node.state.me.name { return await operations.testFetches() }
         do {
             return try await operations.askToTestFetches(member)

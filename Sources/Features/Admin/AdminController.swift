@@ -14,7 +14,7 @@ package import Storage
 /// Lists apps and clients, and changes them for the whole cluster.
 package struct AdminController: Sendable {
     private struct KnownUses {
-        let byDigest: [[UInt8]: [KeyUse]]
+        let byDigest: [[UInt8]: [ClientKeyUse]]
         let coverage: TrafficCoverage
     }
 

@@ -38,7 +38,7 @@ package struct KeyDocument: Codable, Sendable {
 }
 
 extension KeyDocument {
-    init(_ key: Client.Key, id: String, keyUses: [KeyUse]?, since: Int?) {
+    init(_ key: Client.Key, id: String, keyUses: [ClientKeyUse]?, since: Int?) {
         self.id = id
         createdAt = key.createdAt.map(rfc3339(unixSeconds:))
         createdBy = key.createdBy

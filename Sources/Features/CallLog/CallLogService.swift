@@ -71,7 +71,7 @@ package struct CallLogService: Service, MetricsSource {
 extension NodeView {
     /// Whether any running node has served requests that it cannot write to the store.
     package var hasUnsavedTraffic: Bool {
-        let running = [me] + cluster.peers.map(\.member)
+        let running = [me] + cluster.peers.map(\.status)
         return running.contains { $0.hasUnsavedKeyUses == true }
     }
 }

@@ -157,7 +157,7 @@ package final class Traffic: Sendable {
     ///
     /// An unused key has no entry. A new address appears within two seconds, but the time for a known address may lag
     /// by ten seconds.
-    package func keyUses(ofKeys digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [KeyUse]] {
+    package func keyUses(ofKeys digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [ClientKeyUse]] {
         try await KeyUseStore(store: store, keyring: keyring).read(digests)
     }
 }

@@ -17,7 +17,7 @@ import Threads
 package final class EventBroker: Sendable {
     private static let roundPeriod = Duration.seconds(1)
 
-    let keyUses: KeyUses
+    let keyUses: CallbackKeyTracker
     let acceptor: PushAcceptor
     let pullQueues: PullQueues
     private let node: any NodeView
@@ -64,7 +64,7 @@ package final class EventBroker: Sendable {
         self.directory = directory
         self.logger = logger
         name = settings.id
-        keyUses = KeyUses(directory: directory)
+        keyUses = CallbackKeyTracker(directory: directory)
         report = OwnReport(node: name)
         // Derive the key without the cluster name, so that the backlog survives a rename.
         let keyring = keyring.derived(for: "events")

@@ -126,7 +126,9 @@ final class LiveDrill: Sendable {
     private func giveTurn(to node: String) async {
         do {
             try await handOver(to: node)
-            let turn: Turn = try await remote.body(of: remote.post("/operate/test-fetches", body: ["node": node]))
+            let turn: FetchTestResult = try await remote.body(
+                of: remote.post("/operate/test-fetches", body: ["node": node])
+            )
             record { $0.add(turn, at: now) }
         } catch {
             let reason = CommandError(describing: error)?.message ?? "\(error)"

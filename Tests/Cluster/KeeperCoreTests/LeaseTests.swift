@@ -117,7 +117,7 @@ import Testing
     @Test func `a forged heartbeat does not renew a dead node's lease`() {
         let cluster = SimulatedCluster()
         cluster.leader.kill()
-        cluster.run(for: 30, every: 1) { cluster.world.redis.master.lease.heartbeat.beat += 1 }
+        cluster.run(for: 30, every: 1) { cluster.world.redis.master.lease.leaseBeat.beat += 1 }
         #expect(cluster.takeovers == 1)
     }
 

@@ -42,7 +42,7 @@ import Testing
 
     @Test mutating func `a peer's response to force_refresh does not settle an unchecked report`() {
         keeper.handleProbeOutcome(.inconclusive(.timeout), &context)
-        let peer = Member(name: NodeName("b"), incarnation: 2, address: "b")
+        let peer = NodeStatus(name: NodeName("b"), incarnation: 2, address: "b")
         let suspicion = RefreshRequest(credentialID: .classic, reason: .suspicion(credential.fingerprint))
         let forward = keeper.forward(suspicion, to: peer, &context)
 

@@ -38,17 +38,17 @@ import Testing
              "reloadedAt": {"nanoseconds": 8}, "startedAt": {"nanoseconds": 7}, "tickedAt": {"nanoseconds": 6},
              "unreachablePeers": ["c"], "version": "0.1.0"}
             """
-        try expectRoundTrip(of: Member.self, member)
+        try expectRoundTrip(of: NodeStatus.self, member)
 
         let withKeyUses = member.replacing(#""incarnation""#, with: #""hasUnsavedKeyUses": true, "incarnation""#)
-        try expectRoundTrip(of: Member.self, withKeyUses)
+        try expectRoundTrip(of: NodeStatus.self, withKeyUses)
 
         let withDigest = member.replacing(#""rejectedApps""#, with: #""registryDigest": 7, "rejectedApps""#)
-        try expectRoundTrip(of: Member.self, withDigest)
+        try expectRoundTrip(of: NodeStatus.self, withDigest)
 
         let withFetch = member.replacing(#""address": "#, with: #""accountsDigest": "aa", "address": "#)
             .replacing(#""handover""#, with: #""fetchedAt": {"nanoseconds": 9}, "handover""#)
-        try expectRoundTrip(of: Member.self, withFetch)
+        try expectRoundTrip(of: NodeStatus.self, withFetch)
     }
 
     @Test func `the roster format is stable`() throws {
@@ -78,7 +78,7 @@ import Testing
         let entry = #"{"counter": 7, "isFlapping": true, "remedies": ["r"], "state": 3, "template": \#(alarm)}"#
         let log = #"{"clock": 8, "groups": [{"entry": \#(entry), "subjects": [\#(subject)]}]}"#
         try expectRoundTrip(of: AlarmMonitor.SavedLog.self, #"{"log": \#(log), "savedAt": 9}"#)
-        try expectRoundTrip(of: Notifier.Turn.self, #"{"isClaiming": true, "rank": 1}"#)
+        try expectRoundTrip(of: Notifier.Bid.self, #"{"isClaiming": true, "rank": 1}"#)
     }
 
     @Test func `the format of the outcomes is stable`() throws {

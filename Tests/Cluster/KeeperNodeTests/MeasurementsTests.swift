@@ -16,7 +16,7 @@ import Testing
     }
 
     private func failedForwards(after response: RefreshResponse?, to reason: RefreshRequest.Reason) -> Int {
-        let leader = Member(name: NodeName("a"), incarnation: 1, address: "http://a")
+        let leader = NodeStatus(name: NodeName("a"), incarnation: 1, address: "http://a")
         let request = RefreshRequest(app: shop, reason: reason)
         let forward = Forward(request: request, node: leader, sentAt: .origin)
         var measurements = NodeMetrics()

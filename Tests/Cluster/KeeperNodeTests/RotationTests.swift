@@ -67,7 +67,7 @@ import Testing
     @Test(arguments: [(119, false), (120, true)])
     func `a node may lead once the nodes with another secret have stayed away`(seconds: Int, mayLead: Bool) {
         var reply = StoreReply(server: 1, time: .origin)
-        reply.heartbeat = Heartbeat(epoch: 1, beat: 1)
+        reply.leaseBeat = LeaseBeat(epoch: 1, beat: 1)
         var admission = Admission.excluded
 
         admission.observe(reply, at: .seconds(1000))
@@ -93,7 +93,7 @@ import Testing
         at now: Int = 100
     ) -> SecondarySecretStatus? {
         let members = nodes.enumerated().map { index, secrets in
-            var member = Member(name: NodeName("\(index)"), incarnation: 1, address: "")
+            var member = NodeStatus(name: NodeName("\(index)"), incarnation: 1, address: "")
             member.secrets = secrets
             return member
         }

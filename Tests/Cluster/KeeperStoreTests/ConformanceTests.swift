@@ -121,7 +121,7 @@ private struct CommandGenerator {
         /// A call id that may or may not match the record's open call.
         let claimedCallID: OpenCall.ID
         let version: UInt64
-        let sender: Member
+        let sender: NodeStatus
     }
 
     private enum Kind {
@@ -170,7 +170,7 @@ private struct CommandGenerator {
         let claimedCallID = pick(record?.call?.id ?? newCallID, newCallID)
         let version: UInt64 = pick(1, 1_800_000_000_000, 1_800_000_000_001)
 
-        let restartedAlice = Member(name: alice.name, incarnation: 3, address: "http://c")
+        let restartedAlice = NodeStatus(name: alice.name, incarnation: 3, address: "http://c")
         var sender = pick(alice, bob, restartedAlice)
         sender.isReady = pick(true, false)
 
@@ -185,15 +185,15 @@ private struct CommandGenerator {
     }
 
     private mutating func tick(_ choices: Choices) -> Tick {
-        let heartbeat = model.lease.heartbeat
-        let oldBeat = Heartbeat(epoch: heartbeat.epoch)
-        let oldEpoch = Heartbeat(epoch: 1, beat: heartbeat.beat)
+        let leaseBeat = model.lease.leaseBeat
+        let oldBeat = LeaseBeat(epoch: leaseBeat.epoch)
+        let oldEpoch = LeaseBeat(epoch: 1, beat: leaseBeat.beat)
 
-        var tick = Tick(member: choices.sender)
+        var tick = Tick(status: choices.sender)
         tick.isLeaving = pick(true, false, false)
         tick.releasesLease = pick(true, false, false)
-        tick.expired = pick(nil, heartbeat, Heartbeat(), oldBeat, oldEpoch)
-        tick.highestEpoch = pick(0, heartbeat.epoch + 5)
+        tick.expired = pick(nil, leaseBeat, LeaseBeat(), oldBeat, oldEpoch)
+        tick.highestEpoch = pick(0, leaseBeat.epoch + 5)
         tick.cursor = pick(nil, 0, cursor, cursor + 1)
         tick.reads = pick([], [shop, choices.id])
         return tick
@@ -201,7 +201,7 @@ private struct CommandGenerator {
 
     private mutating func begin(_ choices: Choices) -> StoreCommand.Begin {
         let record = choices.record
-        let epoch = model.lease.heartbeat.epoch
+        let epoch = model.lease.leaseBeat.epoch
 
         var stale = Record()
         stale.version = pick(record?.version ?? 0, choices.version)

@@ -18,13 +18,13 @@ extension StoreTests {
 
                 server.freeze()
                 await #expect(throws: StoreError.timedOut) {
-                    try await store.perform(.tick(Tick(member: alice)), before: .now + .seconds(1))
+                    try await store.perform(.tick(Tick(status: alice)), before: .now + .seconds(1))
                 }
                 try await eventually("the connection ends") { await !connection.isUsable }
 
                 server.wake()
                 try await eventually("the store reconnects") { (try? await store.tick(bob)) != nil }
-                #expect(try await store.tick(bob).heartbeat.beat == 2)
+                #expect(try await store.tick(bob).leaseBeat.beat == 2)
             }
         }
 
@@ -50,7 +50,7 @@ extension StoreTests {
             let scripts = Scripts(cluster: "test", keyring: Keyring(secret))
 
             let error = try #require(throws: RedisError.self) {
-                try scripts.decode(ScriptReply(reply, connectionID: 0), for: .tick(Tick(member: alice)))
+                try scripts.decode(ScriptReply(reply, connectionID: 0), for: .tick(Tick(status: alice)))
             }
 
             #expect(StoreError(error) == rejected(.unexpectedReply))

@@ -162,11 +162,11 @@ extension StoreTests {
                 tick.cursor = 0
             }
             let leading = try await store.tick { tick in
-                tick.expired = seen.heartbeat
+                tick.expired = seen.leaseBeat
                 tick.highestEpoch = .max
             }
             #expect(leading.holder == alice, label)
-            #expect(leading.heartbeat.epoch > 0, label)
+            #expect(leading.leaseBeat.epoch > 0, label)
 
             let begun = try await store.begin(after: leading).writtenRecord
             #expect(begun?.call == call(1), label)
@@ -178,8 +178,8 @@ extension StoreTests {
             let after = try await store.tick { $0.cursor = leading.cursor }
             #expect(after.changes == [shop], label)
             #expect(after.records[0]?.credential == credential(version: 9), label)
-            #expect(after.members.map(\.member) == [alice], label)
-            #expect(after.heartbeat != leading.heartbeat, label)
+            #expect(after.members.map(\.status) == [alice], label)
+            #expect(after.leaseBeat != leading.leaseBeat, label)
         }
     }
 }

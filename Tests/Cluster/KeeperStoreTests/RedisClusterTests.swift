@@ -157,7 +157,7 @@ extension RedisStore {
     /// Ticks until a different server replies.
     fileprivate func tick(onServerAfter old: StoreReply) async throws -> StoreReply {
         try await eventually("the store follows the slot", every: .milliseconds(100)) {
-            let reply = try? await perform(.tick(Tick(member: alice)), before: .now + .seconds(1))
+            let reply = try? await perform(.tick(Tick(status: alice)), before: .now + .seconds(1))
             return reply != nil && reply?.server != old.server
         }
         return try await tick()

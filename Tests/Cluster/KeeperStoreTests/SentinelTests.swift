@@ -23,7 +23,7 @@ extension StoreTests {
                     try await eventually("WAIT blocks") {
                         try await master.send("INFO", "clients").text.contains("\r\nblocked_clients:1")
                     }
-                    _ = try await store.perform(.tick(Tick(member: alice)), before: .soon)
+                    _ = try await store.perform(.tick(Tick(status: alice)), before: .soon)
                     replica.wake()
                     let outcomes = try await waitingCalls
                     #expect(outcomes == [true])

@@ -19,7 +19,7 @@ extension StoreTests {
 
                 try await server.send("SCRIPT", "FLUSH")
 
-                #expect(try await store.tick().heartbeat.beat == 2)
+                #expect(try await store.tick().leaseBeat.beat == 2)
                 #expect(try await server.send("SCRIPT", "EXISTS", ScriptCall.script.digest) == .array([.integer(1)]))
             }
         }
@@ -49,7 +49,7 @@ extension StoreTests {
 
                 let isNewServer = after.server != before.server
                 #expect(isNewServer == isRestricted)
-                #expect(after.heartbeat.epoch == before.heartbeat.epoch)
+                #expect(after.leaseBeat.epoch == before.leaseBeat.epoch)
 
                 // One warning is about INFO, the other about SUBSCRIBE.
                 let expectedWarningCount = isRestricted ? 2 : 0
@@ -77,7 +77,7 @@ extension StoreTests {
                 try await withStore(.address(endpoint)) { store in
                     try await store.tick()
                     try await server.send(line: "ACL SETUSER keeper resetpass >new")
-                    #expect(try await store.tick().heartbeat.beat == 2)
+                    #expect(try await store.tick().leaseBeat.beat == 2)
 
                     await store.mainLink.current?.close()
                     await #expect(throws: rejected(.wrongPassword)) { try await store.tick() }

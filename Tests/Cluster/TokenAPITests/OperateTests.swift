@@ -51,7 +51,7 @@ import Testing
     }
 
     @Test func `a step-down returns the new leader or an error`() async throws {
-        let other = Member(name: NodeName("b"), incarnation: 2, address: "http://b:2130")
+        let other = NodeStatus(name: NodeName("b"), incarnation: 2, address: "http://b:2130")
         let handover = StepDownOutcome.handedOver(to: NodeName("c"), 8, gap: .zero)
         let cases = [
             StepDown(outcome: handover, status: 200, leader: "c"),

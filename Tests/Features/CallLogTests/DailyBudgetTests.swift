@@ -71,7 +71,7 @@ import Testing
             let table = [["18446744073709551615", "3"], ["7", "4", "later"]]
             for (age, id) in ids.enumerated() {
                 let text = keyring.encryptTable(table + [["\(age)", "1"]], context: "tally \(day.number - age) shop")
-                _ = try await store.replace([KeyUsesReplacement(id: id, old: "", new: text)])
+                _ = try await store.replace([RecordSwap(id: id, old: "", new: text)])
             }
 
             node.merge(try await LegacyTallies(store: store, keyring: keyring).take(of: ["shop"], on: day), at: noon)

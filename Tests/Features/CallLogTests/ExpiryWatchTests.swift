@@ -28,11 +28,11 @@ import Testing
     }
 
     @Test mutating func `of too many clients, the one that expires first is reported`() {
-        var uses: [[UInt8]: [KeyUse]] = [:]
+        var uses: [[UInt8]: [ClientKeyUse]] = [:]
         let clients = (100...200).map { number in
             var client = Client(id: "guest\(number)", key: Secret("key\(number)"), apps: nil, permissions: [.read])
             client.expiry = Self.now + (number == 200 ? 1 : 5) * Self.day
-            uses[client.keys[0].digest] = [KeyUse(address: .unspecified, at: Date(unixSeconds: Self.now))]
+            uses[client.keys[0].digest] = [ClientKeyUse(address: .unspecified, at: Date(unixSeconds: Self.now))]
             return client
         }
 
@@ -42,10 +42,10 @@ import Testing
     private mutating func subjects(daysLeft: Int, daysIdle: Int?) -> [String?] {
         var client = Client(id: "guest", key: Secret("key"), apps: nil, permissions: [.read])
         client.expiry = Self.now + daysLeft * Self.day
-        var uses: [[UInt8]: [KeyUse]] = [:]
+        var uses: [[UInt8]: [ClientKeyUse]] = [:]
         if let daysIdle {
             let time = Date(unixSeconds: Self.now - daysIdle * Self.day)
-            uses[client.keys[0].digest] = [KeyUse(address: .unspecified, at: time)]
+            uses[client.keys[0].digest] = [ClientKeyUse(address: .unspecified, at: time)]
         }
 
         let expiring = ExpiryWatch.expiring(among: [client], at: Self.now)

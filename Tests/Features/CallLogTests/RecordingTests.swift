@@ -177,8 +177,8 @@ import Testing
             let keyUseStore = KeyUseStore(store: store, keyring: keyring)
             for number in 1...12 {
                 let address = try #require(IPAddress("10.0.0.\(number)"))
-                var newUses: [[UInt8]: [KeyUse]] = [
-                    [1]: [KeyUse(address: address, at: Date(unixMilliseconds: number))]
+                var newUses: [[UInt8]: [ClientKeyUse]] = [
+                    [1]: [ClientKeyUse(address: address, at: Date(unixMilliseconds: number))]
                 ]
                 try await keyUseStore.merge(&newUses)
             }

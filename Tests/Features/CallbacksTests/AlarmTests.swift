@@ -21,14 +21,14 @@ import Testing
             { id: crm, url: 'http://a' }, { id: bot, url: 'http://b', replies: true }, \
             { id: worker, client: worker }
             """
-        var report = NodeReport(node: node)
+        var report = InboxReport(node: node)
         change(&report.queues[id, default: QueueReport()])
         return InboxOverview(own: report, redis: nil).eventAlarms(in: try Directory(subscribers: subscribers), at: now)
     }
 
     @Test func `the backlog is the Redis queue plus each node's unqueued events`() {
-        let own = NodeReport(node: node, queues: [crm: QueueReport(heldCount: 30, unqueuedCount: 2)])
-        let other = NodeReport(node: NodeName("b"), queues: [crm: QueueReport(heldCount: 50, unqueuedCount: 10)])
+        let own = InboxReport(node: node, queues: [crm: QueueReport(heldCount: 30, unqueuedCount: 2)])
+        let other = InboxReport(node: NodeName("b"), queues: [crm: QueueReport(heldCount: 50, unqueuedCount: 10)])
         let redis = SharedQueue.Snapshot(queues: [crm: .init(count: 60, oldest: now)])
         let overview = InboxOverview(own: own, peers: [other], redis: redis)
 
@@ -50,8 +50,8 @@ import Testing
 
     @Test func `a subscriber is not blamed for the events on a stopped node`() throws {
         let held = QueueReport(heldCount: 5, unqueuedCount: 5, oldest: now - 400)
-        let stopped = InboxRecords.Record(report: NodeReport(node: NodeName("b"), queues: [crm: held]))
-        let overview = InboxOverview(own: NodeReport(node: node), records: [stopped], redis: SharedQueue.Snapshot())
+        let stopped = InboxRecords.Record(report: InboxReport(node: NodeName("b"), queues: [crm: held]))
+        let overview = InboxOverview(own: InboxReport(node: node), records: [stopped], redis: SharedQueue.Snapshot())
 
         #expect(overview.eventAlarms(in: try Directory(subscribers: "{ id: crm, url: 'http://a' }"), at: now) == [])
     }
@@ -88,7 +88,7 @@ import Testing
         count: Int,
         isAlarm: Bool
     ) {
-        var other = MemberStatus(Member(name: NodeName("b"), incarnation: 2, address: ""), state: .stopped)
+        var other = ClusterMember(NodeStatus(name: NodeName("b"), incarnation: 2, address: ""), state: .stopped)
         other.silence = .seconds(seconds)
         other.unqueuedEvents = count
 

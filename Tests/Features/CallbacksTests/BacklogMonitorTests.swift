@@ -15,15 +15,15 @@ import Testing
 @Suite(.throttled) struct BacklogMonitorTests {
     /// The other node's status, as the monitored node sees it.
     private final class Peer: Sendable {
-        private let status = Mutex<[Member]>([])
+        private let status = Mutex<[NodeStatus]>([])
 
         var sections: StatusSections { StatusSections(peers: { self.status.withLock { $0 } }) }
 
         /// Nil makes the peer disappear.
-        func publish(_ report: NodeReport?) {
+        func publish(_ report: InboxReport?) {
             let sections = StatusSections()
             sections.set("backlog", json: JSON.encode(report))
-            var member = Member(name: report?.node ?? NodeName("b"), incarnation: 1, address: "")
+            var member = NodeStatus(name: report?.node ?? NodeName("b"), incarnation: 1, address: "")
             member.sections = sections.summary
             status.withLock { $0 = report == nil ? [] : [member] }
         }
@@ -39,7 +39,11 @@ import Testing
         host = FakeNode(directory.configuration, sections: peer.sections)
         host.with { state in
             for name in ["a", "b", "c"] {
-                state.roster.register(Member(name: NodeName(name), incarnation: 1, address: ""), as: .lost, at: .origin)
+                state.roster.register(
+                    NodeStatus(name: NodeName(name), incarnation: 1, address: ""),
+                    as: .lost,
+                    at: .origin
+                )
             }
         }
     }
@@ -63,7 +67,7 @@ import Testing
     }
 
     /// Returns node b's report, as of two hours ago, when it held two events.
-    private func reportOfTwoEvents(in queue: SharedQueue, isQueued: Bool) async throws -> NodeReport {
+    private func reportOfTwoEvents(in queue: SharedQueue, isQueued: Bool) async throws -> InboxReport {
         if isQueued {
             try await queue.add(events: [event(1, at: .now - 7300), event(2, at: .now - 7300)])
         }
@@ -71,7 +75,7 @@ import Testing
         let loss = try await queue.snapshot().lastLoss
         // Losses are told apart by the millisecond.
         try await eventually("the clock has advanced") { Date.now > loss + 0.002 }
-        return NodeReport(node: b, inbox: "old", queues: [crm: held], lastRedisLoss: loss, changedAt: .now - 7200)
+        return InboxReport(node: b, inbox: "old", queues: [crm: held], lastRedisLoss: loss, changedAt: .now - 7200)
     }
 
     private func addStoppedNode(to queue: SharedQueue, isQueued: Bool) async throws {
@@ -281,7 +285,7 @@ import Testing
         try await withSharedQueue { queue, _ in
             try await withInbox { inbox, _ in
                 let id = try await inbox.summary().id
-                peer.publish(NodeReport(node: NodeName(other), inbox: id))
+                peer.publish(InboxReport(node: NodeName(other), inbox: id))
 
                 await makeMonitor("b", inbox, queue).refresh()
 

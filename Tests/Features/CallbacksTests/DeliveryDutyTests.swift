@@ -33,7 +33,7 @@ import Testing
 
     @Test func `a node that is not up is passed over, however recent its report is`() {
         var overview = InboxOverview()
-        overview.peers = nodes.map { NodeReport(node: $0) }
+        overview.peers = nodes.map { InboxReport(node: $0) }
 
         #expect(overview.deliveringPeers(leader: leader, upNodes: [leader]) == [leader: []])
     }
@@ -41,7 +41,7 @@ import Testing
     @Test func `a leader that cannot use the queues is passed over`() {
         var overview = InboxOverview()
         overview.knowsAllPeers = true
-        overview.peers = [NodeReport(node: leader, canUseQueues: false)]
+        overview.peers = [InboxReport(node: leader, canUseQueues: false)]
 
         #expect(overview.deliveringPeers(leader: leader, upNodes: [leader]).isEmpty)
     }

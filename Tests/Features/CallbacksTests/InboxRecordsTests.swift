@@ -11,9 +11,9 @@ import Testing
     private let b = NodeName("b")
     private var records = InboxRecords([NodeName("b"): Roster.Backlog()])
 
-    private func report(holding count: Int, in inbox: String = "old", age: TimeInterval = 0) -> NodeReport {
+    private func report(holding count: Int, in inbox: String = "old", age: TimeInterval = 0) -> InboxReport {
         let queue = QueueReport(heldCount: count, unqueuedCount: count)
-        return NodeReport(node: b, inbox: inbox, queues: [crm: queue], changedAt: now - age)
+        return InboxReport(node: b, inbox: inbox, queues: [crm: queue], changedAt: now - age)
     }
 
     private var strandedCount: Int? { records.changes[b]?.unqueuedEvents }
@@ -47,7 +47,11 @@ import Testing
     @Test mutating func `an inbox that runs under a new name is no longer stranded`() {
         records.recordLastSeen(report(holding: 3))
 
-        records.update(running: [NodeReport(node: NodeName("c"), inbox: "old")], redis: SharedQueue.Snapshot(), at: now)
+        records.update(
+            running: [InboxReport(node: NodeName("c"), inbox: "old")],
+            redis: SharedQueue.Snapshot(),
+            at: now
+        )
 
         #expect(records.records.isEmpty)
     }

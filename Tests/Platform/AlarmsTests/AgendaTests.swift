@@ -78,9 +78,9 @@ import Testing
     }
 
     @Test func `each absent node is reported after five minutes`() {
-        let a = Member(name: NodeName("a"), incarnation: 1, address: "")
-        let b = MemberStatus(Member(name: NodeName("b"), incarnation: 2, address: ""), state: .stopped)
-        let c = MemberStatus(Member(name: NodeName("c"), incarnation: 3, address: ""), state: .stopped)
+        let a = NodeStatus(name: NodeName("a"), incarnation: 1, address: "")
+        let b = ClusterMember(NodeStatus(name: NodeName("b"), incarnation: 2, address: ""), state: .stopped)
+        let c = ClusterMember(NodeStatus(name: NodeName("c"), incarnation: 3, address: ""), state: .stopped)
         var node = NodeState(me: a)
         var source = MemberAlarms()
 

@@ -31,7 +31,7 @@ struct AlarmWorld {
     struct Status {
         var alarms: AlarmList.Section?
         var log: NotificationLog
-        var turn: Notifier.Turn
+        var bid: Notifier.Bid
     }
 
     private static let drainSeconds = 5
@@ -114,7 +114,7 @@ struct AlarmWorld {
         }
         node.disk = node.notifier.log
         node.statuses[0]?.log = node.notifier.log
-        node.statuses[0]?.turn = node.notifier.turn
+        node.statuses[0]?.bid = node.notifier.bid
     }
 
     private func check(_ node: inout Node, among seen: [Node], isDraining: Bool, at time: Instant) -> [AlarmReport] {
@@ -131,12 +131,12 @@ struct AlarmWorld {
         for peer in peers.values {
             node.notifier.merge(peer.log, at: time)
         }
-        let turns = peers.mapValues(\.turn)
-        let reports = node.notifier.check(list, peers: turns, canSend: !isDraining, isAlone: false, at: time)
+        let bids = peers.mapValues(\.bid)
+        let reports = node.notifier.check(list, peers: bids, canSend: !isDraining, isAlone: false, at: time)
         node.statuses[0] = Status(
             alarms: isDraining ? nil : list.section,
             log: node.notifier.log,
-            turn: node.notifier.turn
+            bid: node.notifier.bid
         )
         return reports
     }

@@ -50,7 +50,7 @@ final class FakeNode: NodeView, TokenSource, Diagnostics, Operations, Auditor, D
         self.sections = sections
         directory = CurrentDirectory(Directory(configuration), tenures: { Tenures() })
 
-        let me = Member(name: NodeName("a"), incarnation: 1, address: "http://10.0.0.11:2130")
+        let me = NodeStatus(name: NodeName("a"), incarnation: 1, address: "http://10.0.0.11:2130")
         var node = NodeState(me: me)
         node.holder = me
         node.epoch = 7
@@ -170,7 +170,7 @@ final class FakeNode: NodeView, TokenSource, Diagnostics, Operations, Auditor, D
             return state.snapshot.node
         }
     }
-    var me: Member { state.me }
+    var me: NodeStatus { state.me }
     var isDraining: Bool { snapshot.node.isDraining }
     var isReady: Bool { !isDraining }
     var timesOfDay: TimesOfDay { TimesOfDay(own: .now) }
@@ -222,10 +222,10 @@ final class FakeNode: NodeView, TokenSource, Diagnostics, Operations, Auditor, D
     }
 
     func testFetches() -> FetchTest? { nil }
-    func askToTestFetches(_ leader: Member) -> FetchTest? { nil }
+    func askToTestFetches(_ leader: NodeStatus) -> FetchTest? { nil }
 
     func askToStepDown(
-        _ leader: Member,
+        _ leader: NodeStatus,
         to successor: NodeName?,
         for author: HistoryEntry.Author
     ) async throws(Message) -> StepDownOutcome {
@@ -239,9 +239,9 @@ final class FakeNode: NodeView, TokenSource, Diagnostics, Operations, Auditor, D
 
     func updateBacklogs(_ edited: [NodeName: Roster.Backlog]) async -> Bool { with { $0.roster.update(edited) } }
 
-    func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: Member) async -> Int? { nil }
+    func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: NodeStatus) async -> Int? { nil }
 
-    func removeMember(_ name: NodeName, isForced: Bool) throws(RemovalRejection) -> MemberStatus {
+    func removeMember(_ name: NodeName, isForced: Bool) throws(RemovalRejection) -> ClusterMember {
         throw .unknown
     }
 

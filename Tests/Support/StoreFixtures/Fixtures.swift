@@ -11,8 +11,8 @@ let secret = Secret("cluster-secret-0123456789")
 let shop = CredentialID(AppID("wxshop"))
 
 // These incarnations are so large that Lua would round both to the same number.
-let alice = Member(name: NodeName("a"), incarnation: .max, address: "http://a:2130")
-let bob = Member(name: NodeName("b"), incarnation: .max - 1, address: "http://b:2130")
+let alice = NodeStatus(name: NodeName("a"), incarnation: .max, address: "http://a:2130")
+let bob = NodeStatus(name: NodeName("b"), incarnation: .max - 1, address: "http://b:2130")
 
 /// Returns a Redis key with the test cluster's prefix.
 func key(_ name: String) -> String {

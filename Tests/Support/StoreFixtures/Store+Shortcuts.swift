@@ -11,9 +11,9 @@ extension Store {
     ///
     /// By default, it reads the `shop` record and acquires the lease if there isn't one. Use `change` to customize it.
     @discardableResult
-    func tick(_ member: Member = alice, _ change: (inout Tick) -> Void = { _ in }) async throws -> StoreReply {
-        var tick = Tick(member: member)
-        tick.expired = Heartbeat()
+    func tick(_ member: NodeStatus = alice, _ change: (inout Tick) -> Void = { _ in }) async throws -> StoreReply {
+        var tick = Tick(status: member)
+        tick.expired = LeaseBeat()
         tick.reads = [shop]
         change(&tick)
         return try await send(.tick(tick))
@@ -49,7 +49,7 @@ extension Store {
             call: call(1),
             expected: seenRecord?.revision,
             holder: alice.incarnation,
-            epoch: tick.heartbeat.epoch
+            epoch: tick.leaseBeat.epoch
         )
         return try await perform(.begin(begin), before: deadline)
     }

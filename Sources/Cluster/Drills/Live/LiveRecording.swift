@@ -17,7 +17,7 @@ package struct LiveRecording: Sendable {
     package var stepDownGap: Duration?
     /// Why the drill was cut short, or a node's turn did not take place.
     package var errors: [Localized] = []
-    package private(set) var turns: [Turn] = []
+    package private(set) var turns: [FetchTestResult] = []
 
     let initialStatus: ClusterStatus
     private(set) var lease = LeaseTracker()
@@ -63,7 +63,7 @@ package struct LiveRecording: Sendable {
         }
     }
 
-    package mutating func add(_ turn: Turn, at time: Duration) {
+    package mutating func add(_ turn: FetchTestResult, at time: Duration) {
         turns.append(turn)
         note(turn.note, at: time)
     }

@@ -15,7 +15,7 @@ package indirect enum Action: Sendable {
     /// There is a second attempt only if that node rejected the timestamp of the first.
     case forward(Forward)
     /// Ask a member for its status, with a timeout of `Schedule.statusTimeout`.
-    case requestStatus(Member)
+    case requestStatus(NodeStatus)
     /// Send WeChat a request without credentials on a new connection, with a timeout of `Schedule.weChatCheckTimeout`.
     case checkWeChat
     /// Like `probe`, but to find out whether WeChat accepts this node's IP address.

@@ -3,7 +3,7 @@ package enum Notice: Hashable, Sendable {
     case tookLease(Epoch, from: NodeName?, TermEnd)
     case resigned(Epoch, Resignation)
     case lostLease(Epoch)
-    case follows(Member, Epoch)
+    case follows(NodeStatus, Epoch)
 
     /// The store has stopped responding, or rejects commands for a new reason.
     case storeFailed(StoreError)

@@ -89,7 +89,7 @@ struct AddressChecks {
     mutating func advance(_ context: inout NodeContext, token: (AppID) -> Credential?) {
         let now = context.now
         let peers = context.view.peers
-        for app in peers.flatMap(\.member.rejectedApps) where !entries.contains(where: { $0.app == app }) {
+        for app in peers.flatMap(\.status.rejectedApps) where !entries.contains(where: { $0.app == app }) {
             entries.append(Entry(app: app))
         }
         guard !entries.isEmpty else { return }
@@ -109,15 +109,15 @@ struct AddressChecks {
         context.actions.append(.checkAddress(probe))
     }
 
-    private static func comparing(_ old: Entry, with peers: [MemberStatus], at now: Instant) -> Entry {
+    private static func comparing(_ old: Entry, with peers: [ClusterMember], at now: Instant) -> Entry {
         var entry = old
-        entry.rejectedPeerCount = peers.count { $0.member.rejectedApps.contains(old.app) }
+        entry.rejectedPeerCount = peers.count { $0.status.rejectedApps.contains(old.app) }
         if entry.rejectedPeerCount > old.rejectedPeerCount {
             entry.repeatSoon()
         }
 
-        let acceptedPeerCount = peers.count { $0.member.acceptedApps.contains(old.app) }
-        let checkingPeerCount = peers.count { !$0.member.faults.contains(.wechat) }
+        let acceptedPeerCount = peers.count { $0.status.acceptedApps.contains(old.app) }
+        let checkingPeerCount = peers.count { !$0.status.faults.contains(.wechat) }
         let areMostAccepted = acceptedPeerCount > checkingPeerCount / 2
         let isShared = acceptedPeerCount == 0 && entry.rejectedPeerCount > 0
         switch entry.finding {

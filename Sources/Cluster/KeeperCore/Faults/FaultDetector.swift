@@ -25,15 +25,15 @@ struct FaultDetector {
     func defersToPeers(in view: ClusterView) -> Bool {
         let ours = faults
         let betterCount = view.peers.count { peer in
-            let hasNoOtherFault = peer.member.faults.allSatisfy(ours.contains)
-            let lacksOneOfOurs = ours.contains { isKnownToLack($0, peer.member) }
-            return peer.member.isReady && hasNoOtherFault && lacksOneOfOurs
+            let hasNoOtherFault = peer.status.faults.allSatisfy(ours.contains)
+            let lacksOneOfOurs = ours.contains { isKnownToLack($0, peer.status) }
+            return peer.status.isReady && hasNoOtherFault && lacksOneOfOurs
         }
         return betterCount >= 2
     }
 
     /// Whether a fault keeps this node from fetching tokens, and the peer could fetch more of them.
-    func shouldHandOver(to peer: Member) -> Bool {
+    func shouldHandOver(to peer: NodeStatus) -> Bool {
         guard peer.hasStore, !peer.faults.contains(.wechat) else { return false }
         return [NodeFault.wechat, .address].contains { has($0) && isKnownToLack($0, peer) }
     }
@@ -47,7 +47,7 @@ struct FaultDetector {
         }
     }
 
-    private func isKnownToLack(_ fault: NodeFault, _ peer: Member) -> Bool {
+    private func isKnownToLack(_ fault: NodeFault, _ peer: NodeStatus) -> Bool {
         switch fault {
         case .redis: redis.isPassed(by: peer)
         case .wechat: weChat.isPassed(by: peer)
@@ -89,7 +89,7 @@ struct FaultDetector {
     }
 
     /// Copies the faults and the latest results into this node's status.
-    func fillIn(_ me: inout Member, at now: Instant) {
+    func fillIn(_ me: inout NodeStatus, at now: Instant) {
         let checks = [redis, weChat, disk]
         me.faults = faults
         me.passingChecks = checks.filter { $0.isPassing(at: now) }.map(\.fault)

@@ -39,11 +39,11 @@ struct HealthCheck {
 
     /// Whether the check should be repeated, either for our own sake or because a peer needs evidence.
     func isWanted(in view: ClusterView) -> Bool {
-        hasFault || isFailing || view.peers.contains { $0.member.failingChecks.contains(fault) }
+        hasFault || isFailing || view.peers.contains { $0.status.failingChecks.contains(fault) }
     }
 
     /// Whether the peer has proved that it does not share our failure.
-    func isPassed(by peer: Member) -> Bool {
+    func isPassed(by peer: NodeStatus) -> Bool {
         guard case .proven = evidence[peer.incarnation] else { return false }
         return true
     }
@@ -68,20 +68,20 @@ struct HealthCheck {
     }
 
     /// Updates the evidence, and keeps a proof even while its peer does not respond.
-    mutating func compare(with members: [MemberStatus], at now: Instant) {
+    mutating func compare(with members: [ClusterMember], at now: Instant) {
         let previous = evidence
         evidence = [:]
         guard hasFault || isFailing else { return }
 
-        for peer in members where !peer.member.faults.contains(fault) {
-            let incarnation = peer.member.incarnation
+        for peer in members where !peer.status.faults.contains(fault) {
+            let incarnation = peer.status.incarnation
             evidence[incarnation] = advance(previous[incarnation] ?? .passing(since: now), for: peer, at: now)
         }
     }
 
-    private func advance(_ known: Evidence, for peer: MemberStatus, at now: Instant) -> Evidence? {
+    private func advance(_ known: Evidence, for peer: ClusterMember, at now: Instant) -> Evidence? {
         guard case .passing(let since) = known else { return .proven }
-        guard peer.member.passingChecks.contains(fault) else { return nil }
+        guard peer.status.passingChecks.contains(fault) else { return nil }
 
         let end = since + Schedule.evidencePeriod
         let reportedAt = now - peer.silence

@@ -21,9 +21,9 @@ struct OutageScope {
     /// During an intermittent outage, a peer's latest status may look healthy.
     private var peerFailures: [NodeName: Instant] = [:]
 
-    mutating func update(isFailing: Bool, peers: [MemberStatus], at now: Instant) {
+    mutating func update(isFailing: Bool, peers: [ClusterMember], at now: Instant) {
         peerFailures = peerFailures.filter { now - $0.value < Self.maxGap }
-        for peer in peers where peer.member.failingChecks.contains(.redis) {
+        for peer in peers where peer.status.failingChecks.contains(.redis) {
             peerFailures[peer.name] = now
         }
 
@@ -36,10 +36,10 @@ struct OutageScope {
         isLocal = isFailing && peers.contains { isUnaffected($0, at: now) }
     }
 
-    private func isUnaffected(_ peer: MemberStatus, at now: Instant) -> Bool {
+    private func isUnaffected(_ peer: ClusterMember, at now: Instant) -> Bool {
         // When an outage begins, every peer's status still says that it has the store.
         let hasHadTimeToNotice = now - peer.silence >= firstFailure + Schedule.evidencePeriod
-        let isWorking = peer.member.hasStore && peer.member.leader != nil
+        let isWorking = peer.status.hasStore && peer.status.leader != nil
         return hasHadTimeToNotice && isWorking && peerFailures[peer.name] == nil
     }
 }

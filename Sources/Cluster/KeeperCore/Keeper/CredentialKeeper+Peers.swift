@@ -3,7 +3,7 @@ extension CredentialKeeper {
 
     /// Sends a request about this credential to another node.
     @discardableResult
-    func forward(_ request: RefreshRequest, to node: Member, _ context: inout NodeContext) -> Forward {
+    func forward(_ request: RefreshRequest, to node: NodeStatus, _ context: inout NodeContext) -> Forward {
         var request = request
         if !policy.fetchRotates {
             request.held = ownCredential?.fingerprint
@@ -14,7 +14,7 @@ extension CredentialKeeper {
         return context.forward(request, to: node)
     }
 
-    mutating func ask(_ leader: Member, _ context: inout NodeContext) {
+    mutating func ask(_ leader: NodeStatus, _ context: inout NodeContext) {
         let request = RefreshRequest(credentialID: id, reason: .renewal)
         activity = .asking(forward(request, to: leader, &context))
     }
@@ -23,7 +23,7 @@ extension CredentialKeeper {
     ///
     /// The keeper does not wait for the response. Otherwise, requests to a dead peer would count towards
     /// `Schedule.maxConcurrentSteps` and hold up renewals.
-    mutating func lookUp(at peer: Member, _ context: inout NodeContext) {
+    mutating func lookUp(at peer: NodeStatus, _ context: inout NodeContext) {
         forward(RefreshRequest(credentialID: id, reason: .lookup), to: peer, &context)
         polling.lookupWasSent(at: context.now)
 

@@ -25,7 +25,7 @@ enum Admission: Equatable {
             self = .admitted
         } else if reply.hasForeignMembers {
             self = .excluded
-        } else if reply.heartbeat == .missing {
+        } else if reply.leaseBeat == .missing {
             // The store has been emptied, so the cluster with the other secret is gone.
             self = .undecided
         } else if self == .excluded {

@@ -7,7 +7,7 @@
 /// and `CallGuard` still keeps their calls from overlapping.
 struct Lease {
     /// The node last seen holding the lease, or nil if the lease is free or its holder's entry cannot be decrypted.
-    private(set) var holder: Member?
+    private(set) var holder: NodeStatus?
     /// When the holder stops being treated as the leader.
     ///
     /// On a follower this is `acquirableAt`, and on the leader it is earlier.
@@ -20,10 +20,10 @@ struct Lease {
     private(set) var admission = Admission.undecided
 
     private var isMine = false
-    private var heartbeat = Heartbeat.missing
+    private var leaseBeat = LeaseBeat.missing
     private var isReleased = false
     /// Like `holder`, but kept after a release.
-    private var lastHolder: Member?
+    private var lastHolder: NodeStatus?
     /// After resigning, this node does not try to take the lease until this time.
     private var cooldownEnd = Instant.origin
 
@@ -41,7 +41,7 @@ struct Lease {
         if isMine || !hasSeenTerm {
             tick.expired = .missing
         } else if now >= acquirableAt {
-            tick.expired = heartbeat
+            tick.expired = leaseBeat
         }
     }
 
@@ -63,19 +63,19 @@ struct Lease {
 
     /// Handles a reply that shows this node as the holder.
     private mutating func lead(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) -> Bool {
-        let isNewTerm = holder?.incarnation != context.incarnation || reply.heartbeat.epoch != epoch
+        let isNewTerm = holder?.incarnation != context.incarnation || reply.leaseBeat.epoch != epoch
         if isNewTerm {
             termStart = context.now
             // Do not report a takeover if we only recreated our own lease after its key disappeared.
             if !isLeader(at: context.now) {
-                context.note(.tookLease(reply.heartbeat.epoch, from: lastHolder?.name, endOfPreviousTerm(in: reply)))
+                context.note(.tookLease(reply.leaseBeat.epoch, from: lastHolder?.name, endOfPreviousTerm(in: reply)))
             }
         }
 
         observeHeartbeat(of: reply, context)
         isMine = true
         holder = reply.holder
-        epoch = heartbeat.epoch
+        epoch = leaseBeat.epoch
         // The leader counts the TTL from before it sent its tick, and followers count from after they got their reply.
         // So the leader stops leading before any follower takes over.
         leadsUntil = sentAt + context.schedule.ttl
@@ -95,13 +95,13 @@ struct Lease {
             context.note(.lostLease(epoch))
         }
         if let other = reply.holder, other.incarnation != holder?.incarnation {
-            context.note(.follows(other, reply.heartbeat.epoch))
+            context.note(.follows(other, reply.leaseBeat.epoch))
         }
 
         observeHeartbeat(of: reply, context)
 
         // If the lease key has disappeared, a follower keeps following the holder, which is about to take it back.
-        if heartbeat == .missing, !wasMine { return }
+        if leaseBeat == .missing, !wasMine { return }
         if isReleased {
             observeRelease(in: reply, context)
         }
@@ -110,7 +110,7 @@ struct Lease {
 
     /// Makes the lease available at once, unless its holder has named another successor.
     private mutating func observeRelease(in reply: StoreReply, _ context: NodeContext) {
-        let successor = reply.members.compactMap(\.member.handover).first { $0.epoch == heartbeat.epoch }?.successor
+        let successor = reply.members.compactMap(\.status.handover).first { $0.epoch == leaseBeat.epoch }?.successor
         let isForUs = successor == context.incarnation
         let delay = isForUs || successor == nil ? .zero : context.schedule.headStart
         acquirableAt = min(acquirableAt, context.now + delay)
@@ -122,10 +122,10 @@ struct Lease {
     }
 
     /// Treats `leader` as the lease holder until the lease expires.
-    private mutating func assumeLeader(_ leader: Member?) {
+    private mutating func assumeLeader(_ leader: NodeStatus?) {
         isMine = false
         holder = leader
-        epoch = heartbeat.epoch
+        epoch = leaseBeat.epoch
         leadsUntil = acquirableAt
     }
 
@@ -147,16 +147,16 @@ struct Lease {
 
     private func endOfPreviousTerm(in reply: StoreReply) -> Notice.TermEnd {
         guard hasSeenTerm else { return .unknown }
-        let previous = reply.members.first { $0.member.incarnation == lastHolder?.incarnation }
+        let previous = reply.members.first { $0.status.incarnation == lastHolder?.incarnation }
         if previous?.hasCrashed == true { return .crashed }
         return isReleased ? .released : .expired
     }
 
     /// Restarts the lease's expiry timer if the heartbeat shows that its holder is alive.
     private mutating func observeHeartbeat(of reply: StoreReply, _ context: NodeContext) {
-        isReleased = !reply.isHeld && reply.heartbeat != .missing
-        guard reply.heartbeat != heartbeat else { return }
-        heartbeat = reply.heartbeat
+        isReleased = !reply.isHeld && reply.leaseBeat != .missing
+        guard reply.leaseBeat != leaseBeat else { return }
+        leaseBeat = reply.leaseBeat
 
         let isFirstHeartbeat = acquirableAt == .never
         if isFirstHeartbeat || !Self.isReplay(reply) {

@@ -18,7 +18,7 @@ struct Turns {
 
     private struct Turn {
         /// The node's status at the end of its turn.
-        var member: Member
+        var status: NodeStatus
         var end: Instant
     }
 
@@ -36,7 +36,8 @@ struct Turns {
     private var worseningStreak = 0
 
     /// The peer that should try next, or nil if the lease should stay.
-    func successor(after failures: some Collection<Failure>, among peers: [Member], at now: Instant) -> Member? {
+    func successor(after failures: some Collection<Failure>, among peers: [NodeStatus], at now: Instant) -> NodeStatus?
+    {
         let due = peers.filter { peer in failures.contains { isTurnDue(for: peer, after: $0, at: now) } }
         // A peer that has only just led has probably failed too, so it goes last even if it has no fault.
         let rested = preferredExceptRecentLeaders(among: due, at: now)
@@ -44,20 +45,20 @@ struct Turns {
     }
 
     /// Like `preferred`, but ignores the peers that have just led.
-    func preferredExceptRecentLeaders(among peers: [Member], at now: Instant) -> Member? {
+    func preferredExceptRecentLeaders(among peers: [NodeStatus], at now: Instant) -> NodeStatus? {
         preferred(among: peers.filter { !hasJustLed($0, at: now) })
     }
 
     /// Of the peers with the fewest faults, the one that has waited longest.
-    func preferred(among peers: [Member]) -> Member? {
+    func preferred(among peers: [NodeStatus]) -> NodeStatus? {
         peers.min { ($0.faults.count, lastTurnEnd(of: $0)) < ($1.faults.count, lastTurnEnd(of: $1)) }
     }
 
     /// Notes who leads, and forgets the turns of peers that may do better now.
-    mutating func observe(leader: Member?, peers: [Member], at now: Instant) {
-        lastTurns = lastTurns.filter { _, turn in peers.contains { $0.isNoBetter(than: turn.member) } }
+    mutating func observe(leader: NodeStatus?, peers: [NodeStatus], at now: Instant) {
+        lastTurns = lastTurns.filter { _, turn in peers.contains { $0.isNoBetter(than: turn.status) } }
         if let leader {
-            lastTurns[leader.name] = Turn(member: leader, end: now)
+            lastTurns[leader.name] = Turn(status: leader, end: now)
         }
     }
 
@@ -76,7 +77,7 @@ struct Turns {
         lastFailureCount = failures.count
     }
 
-    private func isTurnDue(for peer: Member, after failure: Failure, at now: Instant) -> Bool {
+    private func isTurnDue(for peer: NodeStatus, after failure: Failure, at now: Instant) -> Bool {
         guard let lastTurn = lastTurns[peer.name]?.end else { return true }
 
         switch failure {
@@ -100,17 +101,17 @@ struct Turns {
         return checkPeriodStart
     }
 
-    private func hasJustLed(_ peer: Member, at now: Instant) -> Bool {
+    private func hasJustLed(_ peer: NodeStatus, at now: Instant) -> Bool {
         guard let turn = lastTurns[peer.name] else { return false }
         return now < turn.end + Self.minPause
     }
 
-    private func lastTurnEnd(of peer: Member) -> Instant { lastTurns[peer.name]?.end ?? .origin }
+    private func lastTurnEnd(of peer: NodeStatus) -> Instant { lastTurns[peer.name]?.end ?? .origin }
 }
 
-extension Member {
+extension NodeStatus {
     /// Whether this is the same process as before, with the same settings and at least the same faults.
-    fileprivate func isNoBetter(than earlier: Member) -> Bool {
+    fileprivate func isNoBetter(than earlier: NodeStatus) -> Bool {
         incarnation == earlier.incarnation
             && inventoryDigest == earlier.inventoryDigest
             && earlier.faults.allSatisfy(faults.contains)

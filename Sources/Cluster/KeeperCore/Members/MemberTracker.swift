@@ -6,7 +6,7 @@ import Basics
 /// once a second. So a node still sees its peers after losing either Redis or its direct links.
 struct MemberTracker {
     private struct Report {
-        var member: Member
+        var status: NodeStatus
         /// The status is no older than this.
         var time: Instant
     }
@@ -36,55 +36,55 @@ struct MemberTracker {
 
     // MARK: The view
 
-    func view(of me: Member, isStoreUnavailable: Bool, at now: Instant) -> ClusterView {
+    func view(of me: NodeStatus, isStoreUnavailable: Bool, at now: Instant) -> ClusterView {
         // A node's first heartbeat may arrive before its roster entry does.
-        let beating = heartbeats.filter { !$0.isMissing }.map(\.member.name)
+        let beating = heartbeats.filter { !$0.isMissing }.map(\.status.name)
         let names = Set(roster.entries.keys + beating + [me.name])
 
-        var own = MemberStatus(me, state: .up)
+        var own = ClusterMember(me, state: .up)
         own.hasHeartbeat = !isStoreUnavailable
         own.crashAges = roster.entries[me.name]?.crashAges(at: now + storeOffset) ?? []
 
         let members = names.sorted().compactMap { name in
-            name == me.name ? own : status(of: name, isStoreUnavailable: isStoreUnavailable, at: now)
+            name == me.name ? own : member(named: name, isStoreUnavailable: isStoreUnavailable, at: now)
         }
         return ClusterView(of: me.name, members: members)
     }
 
     /// Returns nil if the node has been removed.
-    private func status(of name: NodeName, isStoreUnavailable: Bool, at now: Instant) -> MemberStatus? {
+    private func member(named name: NodeName, isStoreUnavailable: Bool, at now: Instant) -> ClusterMember? {
         let entry = roster.entries[name]
         let link = links[name] ?? Link()
-        let seen = heartbeats.first { $0.member.name == name }
-        let heartbeat = seen.map { Report(member: $0.member, time: heartbeatsReadAt - $0.silence) }
+        let seen = heartbeats.first { $0.status.name == name }
+        let heartbeat = seen.map { Report(status: $0.status, time: heartbeatsReadAt - $0.silence) }
         let latest = [heartbeat, link.lastResponse].compactMap(\.self).max { $0.time < $1.time }
 
         let hasHeartbeat = !isStoreUnavailable && seen?.isMissing == false
         let isResponding = link.lastResponse != nil && link.error == nil
 
-        var status: MemberStatus
-        if let latest, hasHeartbeat || isResponding, !roster.hasEnded(latest.member) {
-            status = MemberStatus(latest.member, state: latest.member.isDraining ? .stopped : .up)
-            status.hasHeartbeat = hasHeartbeat
-            status.isResponding = isResponding
-            status.requestError = link.unexplainedFailures >= Self.failuresBeforeAlarm ? link.error : nil
+        var member: ClusterMember
+        if let latest, hasHeartbeat || isResponding, !roster.hasEnded(latest.status) {
+            member = ClusterMember(latest.status, state: latest.status.isDraining ? .stopped : .up)
+            member.hasHeartbeat = hasHeartbeat
+            member.isResponding = isResponding
+            member.requestError = link.unexplainedFailures >= Self.failuresBeforeAlarm ? link.error : nil
         } else {
-            guard entry?.phase != .removed, let member = roster.member(name) ?? latest?.member else { return nil }
+            guard entry?.phase != .removed, let status = roster.member(name) ?? latest?.status else { return nil }
             let state = isStoreUnavailable ? .unknown : Self.stateOfAbsentMember(entry, lastHeartbeat: seen)
-            status = MemberStatus(member, state: state)
-            status.mayBeRunning = state == .unknown && entry?.phase == .running
-            status.hasCrashed = state == .lost && (entry?.phase == .crashed || seen?.hasCrashed == true)
-            status.unqueuedEvents = roster.unqueuedEvents(of: name)
+            member = ClusterMember(status, state: state)
+            member.mayBeRunning = state == .unknown && entry?.phase == .running
+            member.hasCrashed = state == .lost && (entry?.phase == .crashed || seen?.hasCrashed == true)
+            member.unqueuedEvents = roster.unqueuedEvents(of: name)
         }
 
         let recordedAt = entry.map { $0.changedAt - storeOffset }
         let lastSeen = latest?.time ?? recordedAt ?? now
-        status.silence = (now - lastSeen).atLeastZero
-        status.crashAges = entry?.crashAges(at: now + storeOffset) ?? []
-        return status
+        member.silence = (now - lastSeen).atLeastZero
+        member.crashAges = entry?.crashAges(at: now + storeOffset) ?? []
+        return member
     }
 
-    private static func stateOfAbsentMember(_ entry: Roster.Entry?, lastHeartbeat: SeenMember?) -> MemberStatus.State {
+    private static func stateOfAbsentMember(_ entry: Roster.Entry?, lastHeartbeat: SeenMember?) -> ClusterMember.State {
         switch entry?.phase {
         case .stopped, .removed: .stopped
         case .lost, .crashed: .lost
@@ -107,7 +107,7 @@ struct MemberTracker {
             links[name] = nil
         }
         for peer in view.peers {
-            askIfDue(peer.member, &context)
+            askIfDue(peer.status, &context)
         }
 
         // Absent members take turns, beginning with those that were seen last.
@@ -116,7 +116,7 @@ struct MemberTracker {
         let waitingCount = absent.count - idle.count
         let queue = idle.sorted { (askedAt($0), $0.silence) < (askedAt($1), $1.silence) }
         for next in queue.prefix(max(Self.maxRequestsToAbsentMembers - waitingCount, 0)) {
-            askIfDue(next.member, &context)
+            askIfDue(next.status, &context)
         }
     }
 
@@ -126,7 +126,7 @@ struct MemberTracker {
 
         switch response {
         case .status(let member):
-            link.lastResponse = Report(member: member, time: link.askedAt)
+            link.lastResponse = Report(status: member, time: link.askedAt)
             link.error = nil
             link.unexplainedFailures = 0
         case .failed(let error):
@@ -138,9 +138,9 @@ struct MemberTracker {
         links[name] = link
     }
 
-    private func askedAt(_ member: MemberStatus) -> Instant { links[member.name]?.askedAt ?? .origin }
+    private func askedAt(_ member: ClusterMember) -> Instant { links[member.name]?.askedAt ?? .origin }
 
-    private mutating func askIfDue(_ member: Member, _ context: inout NodeContext) {
+    private mutating func askIfDue(_ member: NodeStatus, _ context: inout NodeContext) {
         if let link = links[member.name], link.isWaiting || context.now < link.askedAt + Schedule.statusPeriod {
             return
         }
@@ -152,7 +152,7 @@ struct MemberTracker {
 
 /// The result of asking a member for its status.
 package enum StatusResponse: Sendable {
-    case status(Member)
+    case status(NodeStatus)
     case failed(PeerFailure)
 }
 

@@ -33,10 +33,10 @@ package struct Roster: Equatable, Codable, Sendable {
         /// Decides which of two entries for the same node is newer.
         fileprivate var rank: (Int, Incarnation, Int, Int) { (generation, incarnation, phase.rawValue, revision) }
 
-        /// See `MemberStatus.crashAges`.
+        /// See `ClusterMember.crashAges`.
         func crashAges(at time: Instant) -> [Duration] {
             // An age is negative if the store's clock has gone back.
-            crashes.map { time - $0.noticedAt }.filter { !$0.isAbove(MemberStatus.crashWindow) }
+            crashes.map { time - $0.noticedAt }.filter { !$0.isAbove(ClusterMember.crashWindow) }
         }
     }
 
@@ -49,7 +49,7 @@ package struct Roster: Equatable, Codable, Sendable {
     package struct Backlog: Equatable, Codable, Sendable {
         /// Counts the changes, so that the newer copy wins.
         package var revision = 0
-        /// See `MemberStatus.unqueuedEvents`.
+        /// See `ClusterMember.unqueuedEvents`.
         package var unqueuedEvents = 0
         /// JSON that only the callbacks read, or empty if there is none.
         package var details = ""
@@ -69,7 +69,7 @@ package struct Roster: Equatable, Codable, Sendable {
 
     package var removed: Set<NodeName> { Set(entries.filter { $0.value.phase == .removed }.keys) }
 
-    package func contains(_ process: Member) -> Bool { entries[process.name]?.incarnation == process.incarnation }
+    package func contains(_ process: NodeStatus) -> Bool { entries[process.name]?.incarnation == process.incarnation }
 
     /// The backlog of each member that has not been removed.
     package var memberBacklogs: [NodeName: Backlog] {
@@ -82,12 +82,12 @@ package struct Roster: Equatable, Codable, Sendable {
     }
 
     /// Whether this process is known to have stopped or crashed.
-    func hasEnded(_ process: Member) -> Bool { contains(process) && entries[process.name]?.phase.hasEnded == true }
+    func hasEnded(_ process: NodeStatus) -> Bool { contains(process) && entries[process.name]?.phase.hasEnded == true }
 
     /// The identity and the version of a node's last process.
-    func member(_ name: NodeName) -> Member? {
+    func member(_ name: NodeName) -> NodeStatus? {
         guard let entry = entries[name] else { return nil }
-        var member = Member(name: name, incarnation: entry.incarnation, address: entry.address)
+        var member = NodeStatus(name: name, incarnation: entry.incarnation, address: entry.address)
         member.version = entry.version
         return member
     }
@@ -102,7 +102,7 @@ package struct Roster: Equatable, Codable, Sendable {
     }
 
     /// Records that this process is running or has stopped.
-    package mutating func register(_ me: Member, as phase: Phase, at time: Instant) {
+    package mutating func register(_ me: NodeStatus, as phase: Phase, at time: Instant) {
         let previous = entries[me.name]
         if let previous, previous.incarnation == me.incarnation {
             let isRemovedWhileStopping = phase == .stopped && previous.phase == .removed

@@ -2,7 +2,7 @@
 package struct Forward: Hashable, Sendable {
     package var request: RefreshRequest
     /// The recipient: the node that led last or, for a lookup, any peer.
-    package var node: Member
+    package var node: NodeStatus
     var sentAt: Instant
 
     /// How long to wait for the response.

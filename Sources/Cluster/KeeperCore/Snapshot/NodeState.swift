@@ -7,7 +7,7 @@ package struct NodeState: Sendable {
         var until: Instant
     }
 
-    package var me: Member
+    package var me: NodeStatus
     package var view: ClusterView
     /// The store's last list of heartbeats, including old ones.
     ///
@@ -33,7 +33,7 @@ package struct NodeState: Sendable {
     /// The current term.
     package var epoch: Epoch = 0
     /// The node that led last, whether or not its lease has expired.
-    var holder: Member?
+    var holder: NodeStatus?
     var leaseEnd = Instant.origin
     /// Whether readiness waits for the leader to fetch our tokens.
     ///
@@ -57,7 +57,7 @@ package struct NodeState: Sendable {
     /// When the `foreignData` alarm clears.
     var foreignDataUntil = Instant.origin
 
-    init(me: Member) {
+    init(me: NodeStatus) {
         self.me = me
         view = MemberTracker().view(of: me, isStoreUnavailable: false, at: .origin)
     }
@@ -88,11 +88,11 @@ package struct NodeState: Sendable {
 
     /// The peers whose files have other apps or clients than this node's.
     package var differingPeers: [NodeName] {
-        view.peers.filter { $0.member.inventoryDigest != me.inventoryDigest }.map(\.name)
+        view.peers.filter { $0.status.inventoryDigest != me.inventoryDigest }.map(\.name)
     }
 
     /// The current leader, or nil if there is none or its lease has expired.
-    package func leader(at now: Instant) -> Member? { now < leaseEnd ? holder : nil }
+    package func leader(at now: Instant) -> NodeStatus? { now < leaseEnd ? holder : nil }
 
     package func isLeader(at now: Instant) -> Bool { now < leaseEnd && holder?.incarnation == me.incarnation }
 
@@ -139,7 +139,7 @@ package enum StepDownOutcome: Equatable, Codable, Sendable {
     /// `gap` is how long there was no leader, as the old leader measured it.
     case handedOver(to: NodeName, Epoch, gap: Duration)
     /// Nothing was done, because this node is not the leader.
-    case notLeader(Member?)
+    case notLeader(NodeStatus?)
     /// Nothing was done, because no other node could take over.
     case noPeer
     /// The lease was released, but no other node has taken it yet.

@@ -131,8 +131,8 @@ package struct Snapshot: Sendable {
     }
 
     /// The whole cluster as this node sees it.
-    package func status(at now: Instant) -> NodeStatus {
-        NodeStatus(
+    package func status(at now: Instant) -> NodeOverview {
+        NodeOverview(
             health: health(at: now),
             me: node.me,
             uptime: now.sinceOrigin,
@@ -175,7 +175,7 @@ package struct Snapshot: Sendable {
         if let leader = node.leader(at: now) { return leader.hasToken }
 
         let isCutOff = node.view.peers.isEmpty && node.view.members.contains(where: \.mayBeRunning)
-        return isCutOff || node.view.peers.contains(where: \.member.hasToken)
+        return isCutOff || node.view.peers.contains(where: \.status.hasToken)
     }
 
     /// Whether any app is still waiting for its first token or failure.

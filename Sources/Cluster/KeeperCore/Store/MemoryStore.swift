@@ -12,15 +12,15 @@ package struct MemoryStore: Sendable {
     }
 
     package struct StoredLease: Sendable {
-        package var heartbeat = Heartbeat.missing
+        package var leaseBeat = LeaseBeat.missing
         /// Nil once the lease has been released.
-        package var holder: Member?
+        package var holder: NodeStatus?
 
         package init() {}
     }
 
     private struct Registration {
-        var member: Member
+        var status: NodeStatus
         var seenAt: Instant
     }
 
@@ -65,7 +65,7 @@ package struct MemoryStore: Sendable {
 
     private func record(after begin: StoreCommand.Begin) -> Record? {
         let found = records[begin.credentialID]
-        let isFromHolder = lease.holder?.incarnation == begin.holder && lease.heartbeat.epoch == begin.epoch
+        let isFromHolder = lease.holder?.incarnation == begin.holder && lease.leaseBeat.epoch == begin.epoch
         guard isFromHolder, found?.revision == begin.expected else { return nil }
 
         var record = found ?? Record()
@@ -146,19 +146,19 @@ package struct MemoryStore: Sendable {
     // MARK: The lease and the list of nodes
 
     private mutating func perform(_ tick: Tick, at time: Instant) -> Outcome {
-        let isFromHolder = lease.holder?.incarnation == tick.member.incarnation
+        let isFromHolder = lease.holder?.incarnation == tick.status.incarnation
         var hasHolderChanged = false
         if isFromHolder, tick.releasesLease {
             lease.holder = nil
             hasHolderChanged = true
         } else if isFromHolder {
-            lease.heartbeat.beat += 1
-            lease.holder = tick.member
-        } else if lease.heartbeat == tick.expired {
+            lease.leaseBeat.beat += 1
+            lease.holder = tick.status
+        } else if lease.leaseBeat == tick.expired {
             // Using the clock keeps epochs increasing even if the store and all nodes have lost the last one.
-            let previousEpoch = max(lease.heartbeat.epoch, tick.highestEpoch, Epoch(time.sinceOrigin.wholeSeconds))
-            lease.heartbeat = Heartbeat(epoch: previousEpoch + 1, beat: 1)
-            lease.holder = tick.member
+            let previousEpoch = max(lease.leaseBeat.epoch, tick.highestEpoch, Epoch(time.sinceOrigin.wholeSeconds))
+            lease.leaseBeat = LeaseBeat(epoch: previousEpoch + 1, beat: 1)
+            lease.holder = tick.status
             hasHolderChanged = true
         }
 
@@ -180,10 +180,10 @@ package struct MemoryStore: Sendable {
         let lastChange = page.last ?? changes.last
 
         var reply = StoreReply(server: server, time: time)
-        reply.heartbeat = lease.heartbeat
+        reply.leaseBeat = lease.leaseBeat
         reply.isHeld = lease.holder != nil
         reply.holder = lease.holder
-        reply.members = nodes.map { SeenMember($0.member, silence: (time - $0.seenAt).atLeastZero) }
+        reply.members = nodes.map { SeenMember($0.status, silence: (time - $0.seenAt).atLeastZero) }
         reply.records = tick.reads.map { records[$0] }
         reply.changes = page.map(\.id)
         reply.cursor = lastChange?.position ?? 0
@@ -197,12 +197,12 @@ package struct MemoryStore: Sendable {
     }
 
     private mutating func register(_ tick: Tick, at time: Instant) {
-        let name = tick.member.name
+        let name = tick.status.name
         let oldestListed = time - Schedule.day
-        nodes.removeAll { $0.member.name == name || $0.seenAt < oldestListed }
+        nodes.removeAll { $0.status.name == name || $0.seenAt < oldestListed }
         guard !tick.isLeaving else { return }
 
-        let position = nodes.count { $0.member.name < name }
-        nodes.insert(Registration(member: tick.member, seenAt: time), at: position)
+        let position = nodes.count { $0.status.name < name }
+        nodes.insert(Registration(status: tick.status, seenAt: time), at: position)
     }
 }

@@ -118,7 +118,7 @@ package struct Tick: Equatable, Sendable {
     package static let pageSize = 128
 
     /// The sender.
-    package var member: Member
+    package var status: NodeStatus
     /// Whether the sender is shutting down and should be removed from the list of nodes.
     package var isLeaving = false
     /// Whether to release the lease instead of renewing it, if the sender's incarnation holds it.
@@ -126,7 +126,7 @@ package struct Tick: Equatable, Sendable {
     /// If the sender is not the holder, this has no effect, and the tick may take the lease as usual.
     package var releasesLease = false
     /// The sender takes the lease if it still shows this heartbeat, which has expired or was released.
-    package var expired: Heartbeat?
+    package var expired: LeaseBeat?
     /// The highest epoch that the sender has seen, in case the store has lost it.
     package var highestEpoch: Epoch = 0
     /// The reply lists the changes after this position, or none if it is nil.
@@ -135,5 +135,5 @@ package struct Tick: Equatable, Sendable {
     package var reads: [CredentialID] = []
 
     /// Creates a tick that only registers the sender as a member.
-    package init(member: Member) { self.member = member }
+    package init(status: NodeStatus) { self.status = status }
 }

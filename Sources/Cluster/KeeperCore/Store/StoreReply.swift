@@ -18,11 +18,11 @@ package struct StoreReply: Equatable, Sendable {
     // The remaining properties are set only in the reply to a tick.
 
     /// The lease after the tick.
-    package var heartbeat = Heartbeat()
+    package var leaseBeat = LeaseBeat()
     /// Whether any node holds the lease.
     package var isHeld = false
     /// The lease's holder, or nil if there is none or its entry cannot be decrypted.
-    package var holder: Member?
+    package var holder: NodeStatus?
     /// The list of nodes before the tick, sorted by name.
     package var members: [SeenMember] = []
     /// Whether another running node is missing from `members` because its entry cannot be decrypted.

@@ -24,7 +24,7 @@ final class AlarmMonitor: Sendable {
 
     private let alarms: NodeAlarms
     private let logs: StatusSection<NotificationLog>
-    private let turns: StatusSection<Notifier.Turn>
+    private let bids: StatusSection<Notifier.Bid>
     private let file: EncryptedFile
     private let table: ReadTable
     private let directory: CurrentDirectory
@@ -43,7 +43,7 @@ final class AlarmMonitor: Sendable {
     ) {
         self.alarms = alarms
         logs = StatusSection("notifications", in: sections)
-        turns = StatusSection("turn", in: sections)
+        bids = StatusSection("turn", in: sections)
         self.file = file
         self.table = table
         self.directory = directory
@@ -100,7 +100,7 @@ final class AlarmMonitor: Sendable {
     }
 
     private func notify(about list: AlarmList) async {
-        var peers = await turns.refreshPeers().mapValues(\.value)
+        var peers = await bids.refreshPeers().mapValues(\.value)
         let peerLogs = await logs.refreshPeers()
         // Wait for a log that we have yet to fetch, because it may have a delivery.
         for name in peers.keys where peerLogs[name]?.isCurrent != true {
@@ -141,7 +141,7 @@ final class AlarmMonitor: Sendable {
             let result = change(&notifier)
             // In this order, so that no node sees the end of a claim without its result.
             logs.publish(notifier.log)
-            turns.publish(notifier.turn)
+            bids.publish(notifier.bid)
             alarms.board.set([notifier.alarm].compactMap(\.self), from: "webhook")
             return result
         }

@@ -129,7 +129,7 @@ struct ChangeCoordinator: DirectoryEditor {
             for other in asked {
                 group.addTask {
                     let confirmation = await withTimeout(Self.peerTimeout) {
-                        await ask(other.member, toApply: header, revoking: client)
+                        await ask(other.status, toApply: header, revoking: client)
                     }
                     return (other.name, confirmation)
                 }
@@ -144,7 +144,7 @@ struct ChangeCoordinator: DirectoryEditor {
     }
 
     private func ask(
-        _ other: Member,
+        _ other: NodeStatus,
         toApply header: RegistryEntry.Header,
         revoking client: String?
     ) async -> Confirmation {

@@ -57,14 +57,14 @@ final class PeerPuller: Sendable {
     func pullAtStart() async {
         let node = table.node
         let others = node.view.members.filter { $0.name != node.me.name }.sorted { $0.silence < $1.silence }
-        await pull(fromAll: others.prefix(Self.maxMembersAtStart).map(\.member))
+        await pull(fromAll: others.prefix(Self.maxMembersAtStart).map(\.status))
     }
 
     /// Gets another node's entry from that node or from the store, and returns whether it arrived within two seconds.
     func catchUp(with header: RegistryEntry.Header, from sender: NodeName?) async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { await self.registrar.catchUp(with: header) }
-            if let sender, let member = table.node.view[sender]?.member {
+            if let sender, let member = table.node.view[sender]?.status {
                 group.addTask { await self.pull(from: member, timeout: Self.urgentTimeout) }
             }
             defer { group.cancelAll() }
@@ -72,8 +72,8 @@ final class PeerPuller: Sendable {
         }
     }
 
-    private var respondingPeers: [Member] {
-        table.node.view.peers.filter { $0.isResponding && $0.member.registryDigest != nil }.map(\.member)
+    private var respondingPeers: [NodeStatus] {
+        table.node.view.peers.filter { $0.isResponding && $0.status.registryDigest != nil }.map(\.status)
     }
 
     /// Returns whether a pull from this peer is due, and if so, marks it as running.
@@ -86,7 +86,7 @@ final class PeerPuller: Sendable {
         }
     }
 
-    private func pull(fromAll members: [Member]) async {
+    private func pull(fromAll members: [NodeStatus]) async {
         await withDiscardingTaskGroup { group in
             for member in members {
                 group.addTask { await self.pull(from: member, timeout: Self.urgentTimeout) }
@@ -96,7 +96,7 @@ final class PeerPuller: Sendable {
 
     /// Applies all entries that the peer has and this node lacks, or returns false if the peer does not respond.
     @discardableResult
-    private func pull(from peer: Member, timeout: Duration) async -> Bool {
+    private func pull(from peer: NodeStatus, timeout: Duration) async -> Bool {
         let digest = registrar.state.registry.digest
         guard let records = await peers.records(missingFrom: digest, at: peer, timeout: timeout) else { return false }
         await registrar.merge(records: records)

@@ -53,7 +53,7 @@ struct ActionPerformer: Sendable {
     /// Fills in the tick's node details, which the core does not have.
     private func addingShellState(to command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
-        tick.member = ownStatus.completing(tick.member)
+        tick.status = ownStatus.completing(tick.status)
         return .tick(tick)
     }
 

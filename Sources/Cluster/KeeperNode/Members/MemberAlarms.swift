@@ -17,7 +17,7 @@ struct MemberAlarms {
     /// Different nodes that crash within this time have one cause, such as a power cut, and count once.
     private static let commonCauseTime = Duration.seconds(300)
 
-    /// Timed by this process, because `MemberStatus.silence` grows when the store's clock jumps.
+    /// Timed by this process, because `ClusterMember.silence` grows when the store's clock jumps.
     private var absentSince: [Incarnation: Instant] = [:]
 
     mutating func post(for node: NodeState, at now: Instant, to board: AlarmBoard) {
@@ -26,7 +26,7 @@ struct MemberAlarms {
     }
 
     /// Counts the crashes of all nodes together, because a fault in the leader's work moves with the lease.
-    static func crashAlarms(_ members: [MemberStatus]) -> [Alarm] {
+    static func crashAlarms(_ members: [ClusterMember]) -> [Alarm] {
         let crashes = members.flatMap { member in member.crashAges.map { (age: $0, node: member.name) } }
         var events: [(age: Duration, nodes: Set<NodeName>)] = []
         for (age, node) in crashes.sorted(by: { $0.age < $1.age }) {
@@ -48,25 +48,25 @@ struct MemberAlarms {
         let members = node.view.members
         let running = members.filter { $0.state == .up }
         // After an outage, all nodes keep the fault for a few seconds.
-        let isOutage = node.isStoreUnavailable || running.allSatisfy { $0.member.faults.contains(.redis) }
+        let isOutage = node.isStoreUnavailable || running.allSatisfy { $0.status.faults.contains(.redis) }
         let previous = absentSince
         absentSince = [:]
 
         var alarms: [Alarm] = []
-        for status in members.sorted(by: { $0.silence > $1.silence }) {
+        for member in members.sorted(by: { $0.silence > $1.silence }) {
             var alarm: Alarm
-            if status.state != .up {
-                alarm = Alarm(.nodeMissing(status, upCount: running.count, of: members.count))
-            } else if !isOutage, !status.hasHeartbeat || status.member.faults.contains(.redis) {
+            if member.state != .up {
+                alarm = Alarm(.nodeMissing(member, upCount: running.count, of: members.count))
+            } else if !isOutage, !member.hasHeartbeat || member.status.faults.contains(.redis) {
                 // The node's own alarm has the same subject, and takes precedence because it has the cause.
-                alarm = Alarm(.nodeLacksRedis(status.name)).about(status.name)
+                alarm = Alarm(.nodeLacksRedis(member.name)).about(member.name)
             } else {
                 continue
             }
 
-            let since = previous[status.member.incarnation] ?? now
-            absentSince[status.member.incarnation] = since
-            alarm.subject.name = status.name.rawValue
+            let since = previous[member.status.incarnation] ?? now
+            absentSince[member.status.incarnation] = since
+            alarm.subject.name = member.name.rawValue
             alarm.isConsoleOnly = now - since < Self.allowedAbsence
             alarms.append(alarm)
         }
@@ -84,7 +84,7 @@ struct MemberAlarms {
         }
         for peer in node.view.peers {
             guard let error = peer.requestError else { continue }
-            let message = Message.peerUnreachable(peer.member, from: me.name, because: error)
+            let message = Message.peerUnreachable(peer.status, from: me.name, because: error)
             alarms.append(Alarm(message, name: peer.name.rawValue))
         }
         return alarms

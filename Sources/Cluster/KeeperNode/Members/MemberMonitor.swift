@@ -95,7 +95,7 @@ final class MemberMonitor: Sendable {
     }
 
     /// See `Operations.removeMember(_:isForced:)`.
-    func remove(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> MemberStatus {
+    func remove(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> ClusterMember {
         await synchronize()
         guard let target = table.node.view[name] else { throw .unknown }
         guard target.state != .up else { throw .running }
@@ -105,7 +105,7 @@ final class MemberMonitor: Sendable {
             await commit { membership in
                 let time = clock.now + membership.storeOffset
                 // The roster may still list a lost member as running, in which case it would refuse to remove it.
-                if target.state == .lost, membership.roster.contains(target.member) {
+                if target.state == .lost, membership.roster.contains(target.status) {
                     membership.roster.recordLoss(of: name, lastSeenAt: time)
                 }
                 _ = membership.roster.remove(name, at: time)

@@ -58,7 +58,7 @@ struct Membership {
 
     private mutating func recordCrashes(_ node: NodeState, at now: Instant) -> [HistoryEvent] {
         var events: [HistoryEvent] = []
-        for member in node.heartbeats.filter(\.hasCrashed).map(\.member) {
+        for member in node.heartbeats.filter(\.hasCrashed).map(\.status) {
             let isNew = roster.recordExit(of: member.name, incarnation: member.incarnation, at: now + storeOffset)
             if isNew {
                 events.append(.nodeCrashed(member.name))

@@ -4,7 +4,7 @@ import Storage
 import WeChatAPI
 
 extension Message {
-    static func nodeMissing(_ node: MemberStatus, upCount: Int, of total: Int) -> Message {
+    static func nodeMissing(_ node: ClusterMember, upCount: Int, of total: Int) -> Message {
         Message(
             code: "node-missing",
             severity: .warning,
@@ -112,7 +112,7 @@ extension Message {
         )
     }
 
-    static func peerUnreachable(_ peer: Member, from node: NodeName, because failure: PeerFailure) -> Message {
+    static func peerUnreachable(_ peer: NodeStatus, from node: NodeName, because failure: PeerFailure) -> Message {
         let error = failure.reason.text
         let remedy = adviceForReaching(peer, after: failure)
         return Message(
@@ -129,7 +129,7 @@ extension Message {
         )
     }
 
-    static func adviceForReaching(_ peer: Member, after failure: PeerFailure) -> Localized {
+    static func adviceForReaching(_ peer: NodeStatus, after failure: PeerFailure) -> Localized {
         if failure.isHandshakeFailure {
             return Localized(
                 en: "set node.peers-ca if you use a private CA, and check node.tls and node.advertise on \(peer.name)",
@@ -161,7 +161,7 @@ extension Message {
     }
 }
 
-extension MemberStatus {
+extension ClusterMember {
     fileprivate var whatHappened: Localized {
         if state == .unknown {
             return Localized(en: "node \(name) does not respond", zh: "节点 \(name) 没有响应")

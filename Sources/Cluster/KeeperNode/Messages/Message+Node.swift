@@ -6,7 +6,7 @@ import Storage
 extension Message {
     // MARK: Other nodes
 
-    package static func follows(_ leader: Member) -> Message {
+    package static func follows(_ leader: NodeStatus) -> Message {
         Message(
             code: "follows",
             severity: .info,
@@ -17,7 +17,7 @@ extension Message {
         )
     }
 
-    package static func forwardFailed(to peer: Member, because failure: PeerFailure) -> Message {
+    package static func forwardFailed(to peer: NodeStatus, because failure: PeerFailure) -> Message {
         Message(
             code: "forward-failed",
             severity: .warning,

@@ -12,7 +12,7 @@ package protocol CallbackHost: Sendable {
     /// Asks another node to delete a subscriber's events from its disk.
     ///
     /// - Returns: How many of them were not in Redis, or nil if the node has not confirmed it within eight seconds.
-    func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: Member) async -> Int?
+    func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: NodeStatus) async -> Int?
 
     /// Sets or clears the `disk` fault after a test write.
     ///
@@ -31,7 +31,7 @@ struct LiveCallbackHost: CallbackHost {
         await members.update(edited)
     }
 
-    func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: Member) async -> Int? {
+    func askToDiscardEvents(of subscriber: Subscriber.ID, at peer: NodeStatus) async -> Int? {
         await peers.discardEvents(of: subscriber, at: peer)
     }
 

@@ -32,7 +32,7 @@ package protocol NodeView: Sendable {
     /// This node's current status.
     ///
     /// The entry in the store may be older.
-    var me: Member { get }
+    var me: NodeStatus { get }
 
     /// Whether the node passes `/readyz`, in constant time and up to a second late.
     var isReady: Bool { get }
@@ -90,7 +90,7 @@ final class LiveNodeView: NodeView {
         return times
     }
 
-    var me: Member {
+    var me: NodeStatus {
         let state = table.node
         var me = ownStatus.completing(state.me)
         // Only the loop updates the readiness, so it cannot report that it is stuck.

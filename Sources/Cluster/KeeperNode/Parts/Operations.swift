@@ -17,7 +17,7 @@ package protocol Operations: Sendable {
     ///
     /// - Throws: If no authenticated response arrived. The leader may still have stepped down.
     func askToStepDown(
-        _ leader: Member,
+        _ leader: NodeStatus,
         to successor: NodeName?,
         for author: HistoryEntry.Author
     ) async throws(Message) -> StepDownOutcome
@@ -26,7 +26,7 @@ package protocol Operations: Sendable {
     func testFetches() async -> FetchTest?
 
     /// Asks another node to run `testFetches`.
-    func askToTestFetches(_ leader: Member) async throws(Message) -> FetchTest?
+    func askToTestFetches(_ leader: NodeStatus) async throws(Message) -> FetchTest?
 
     /// Posts a test message to the webhook.
     ///
@@ -36,7 +36,7 @@ package protocol Operations: Sendable {
     /// Removes an absent member for the whole cluster, and returns its last status.
     ///
     /// `isForced` allows it even if the member has unqueued events.
-    func removeMember(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> MemberStatus
+    func removeMember(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> ClusterMember
 }
 
 struct LiveOperations: Operations {
@@ -69,7 +69,7 @@ struct LiveOperations: Operations {
     }
 
     func askToStepDown(
-        _ leader: Member,
+        _ leader: NodeStatus,
         to successor: NodeName?,
         for author: HistoryEntry.Author
     ) async throws(Message) -> StepDownOutcome {
@@ -83,7 +83,7 @@ struct LiveOperations: Operations {
         return await FetchTest(on: state.me.name, of: apps, at: weChat, callTimeout: weChatTimeout)
     }
 
-    func askToTestFetches(_ leader: Member) async throws(Message) -> FetchTest? {
+    func askToTestFetches(_ leader: NodeStatus) async throws(Message) -> FetchTest? {
         try await peers.askToTestFetches(leader)
     }
 
@@ -91,7 +91,7 @@ struct LiveOperations: Operations {
         await alarmMonitor.sendTest()
     }
 
-    func removeMember(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> MemberStatus {
+    func removeMember(_ name: NodeName, isForced: Bool) async throws(RemovalRejection) -> ClusterMember {
         try await members.remove(name, isForced: isForced)
     }
 }

@@ -55,7 +55,7 @@ struct PeerClient: Sendable {
     ///
     /// A request that may have arrived is not retried.
     func askToStepDown(
-        _ leader: Member,
+        _ leader: NodeStatus,
         to successor: NodeName?,
         for author: HistoryEntry.Author
     ) async throws(Message) -> StepDownOutcome {
@@ -68,7 +68,7 @@ struct PeerClient: Sendable {
         return outcome
     }
 
-    func askToTestFetches(_ leader: Member) async throws(Message) -> FetchTest? {
+    func askToTestFetches(_ leader: NodeStatus) async throws(Message) -> FetchTest? {
         guard case .fetchTest(let test) = try await ask(.testFetches, of: leader, timeout: FetchTest.timeout) else {
             throw .forwardFailed(to: leader, because: PeerFailure("unexpected response"))
         }
@@ -78,7 +78,7 @@ struct PeerClient: Sendable {
     /// Asks a node for its status.
     ///
     /// Like a forwarded report, this uses a new connection, so it fails whenever a report would.
-    func status(of node: Member) async -> StatusResponse {
+    func status(of node: NodeStatus) async -> StatusResponse {
         do {
             let reply = try await exchange(.status, with: node, timeout: Schedule.statusTimeout)
             guard case .status(let status) = reply else { return .failed(PeerFailure("unexpected response")) }
@@ -89,7 +89,7 @@ struct PeerClient: Sendable {
     }
 
     /// Asks a node for a section of its status, and returns nil if it does not respond.
-    func section(_ name: String, of node: Member) async -> String? {
+    func section(_ name: String, of node: NodeStatus) async -> String? {
         let reply = try? await ask(.section(name: name), of: node, timeout: Schedule.responseWait)
         guard case .section(let text) = reply else { return nil }
         return text
@@ -101,7 +101,7 @@ struct PeerClient: Sendable {
     func hasApplied(
         _ header: RegistryEntry.Header,
         from sender: NodeName,
-        at node: Member,
+        at node: NodeStatus,
         timeout: Duration
     ) async -> Bool {
         let reply = try? await ask(.catchUp(header, from: sender), of: node, timeout: timeout)
@@ -109,21 +109,21 @@ struct PeerClient: Sendable {
     }
 
     /// Asks a node for its `Registry.records(missingFrom:)`, and returns nil if it does not respond.
-    func records(missingFrom digest: RegistryDigest, at node: Member, timeout: Duration) async -> [[UInt8]]? {
+    func records(missingFrom digest: RegistryDigest, at node: NodeStatus, timeout: Duration) async -> [[UInt8]]? {
         let reply = try? await ask(.entries(missingFrom: digest), of: node, timeout: timeout)
         guard case .entries(let records) = reply else { return nil }
         return records.map(Array.init)
     }
 
     /// Asks a node whether it accepts any key of this client, and returns nil if it does not respond.
-    func hasValidKey(of client: String, at node: Member, timeout: Duration) async -> Bool? {
+    func hasValidKey(of client: String, at node: NodeStatus, timeout: Duration) async -> Bool? {
         let reply = try? await ask(.hasValidKey(client: client), of: node, timeout: timeout)
         guard case .hasValidKey(let hasKey) = reply else { return nil }
         return hasKey
     }
 
     /// See `CallbackHost.askToDiscardEvents(of:at:)`.
-    func discardEvents(of subscriber: Subscriber.ID, at node: Member) async -> Int? {
+    func discardEvents(of subscriber: Subscriber.ID, at node: NodeStatus) async -> Int? {
         let reply = try? await ask(.discardEvents(of: subscriber), of: node, timeout: PeerRequest.discardTimeout)
         guard case .discarded(let count) = reply else { return nil }
         return count
@@ -131,7 +131,7 @@ struct PeerClient: Sendable {
 
     private func ask(
         _ operation: PeerRequest.Operation,
-        of node: Member,
+        of node: NodeStatus,
         timeout: Duration
     ) async throws(Message) -> PeerRequest.Reply {
         do {
@@ -143,7 +143,7 @@ struct PeerClient: Sendable {
 
     private func exchange(
         _ operation: PeerRequest.Operation,
-        with node: Member,
+        with node: NodeStatus,
         timeout: Duration
     ) async throws(PeerFailure) -> PeerRequest.Reply {
         var theirTime = clock.now
@@ -176,7 +176,7 @@ struct PeerClient: Sendable {
 
     private func post(
         _ request: PeerRequest,
-        to node: Member,
+        to node: NodeStatus,
         timeout: Duration
     ) async throws(PeerFailure) -> CurlResponse {
         do {

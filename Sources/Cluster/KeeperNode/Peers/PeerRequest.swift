@@ -54,7 +54,7 @@ struct PeerRequest: Codable {
 
     enum Reply: Codable, Equatable {
         case response(RefreshResponse)
-        case status(Member)
+        case status(NodeStatus)
         /// Nil if the recipient has no such section.
         case section(String?)
         case stepDown(StepDownOutcome)
@@ -90,7 +90,7 @@ struct PeerRequest: Codable {
     ///
     /// A query also applies to a later process of the same node, because the sender cannot learn of a restart while
     /// either of them is cut off from the store. A command does not, or it could be replayed after the restart.
-    func isAddressed(to node: Member) -> Bool {
+    func isAddressed(to node: NodeStatus) -> Bool {
         if recipient == node.incarnation { return true }
         return operation.isQuery && recipientName == node.name
     }

@@ -17,7 +17,7 @@ struct PeerTransport: Sendable {
     /// Sends a request.
     ///
     /// The timeout includes the time spent waiting for a connection.
-    func send(_ request: CurlRequest, to node: Member, timeout: Duration) async throws(CurlError) -> CurlResponse {
+    func send(_ request: CurlRequest, to node: NodeStatus, timeout: Duration) async throws(CurlError) -> CurlResponse {
         let deadline = ContinuousClock.now + timeout
         let response = try await limiter.run(for: node.address, before: deadline) { () throws(CurlError) in
             try await curl.send(request, before: deadline)

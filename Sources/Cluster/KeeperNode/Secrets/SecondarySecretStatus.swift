@@ -27,7 +27,7 @@ package struct SecondarySecretStatus: Equatable, Sendable {
     package let lacking: [NodeName]
 
     /// Describes the secondary secret of the first member that has one, or returns nil if none has.
-    init?(running: [Member], absent: [NodeName], isUpToDate: Bool, unixSeconds now: Int) {
+    init?(running: [NodeStatus], absent: [NodeName], isUpToDate: Bool, unixSeconds now: Int) {
         guard let owner = running.first(where: { $0.secrets?.secondary != nil }) else { return nil }
         guard let secret = owner.secrets?.secondary else { return nil }
         node = owner.name
@@ -62,7 +62,7 @@ extension NodeView {
     package var secondarySecretStatus: SecondarySecretStatus? {
         let state = state
         return SecondarySecretStatus(
-            running: [me] + state.view.peers.map(\.member),
+            running: [me] + state.view.peers.map(\.status),
             absent: state.view.members.filter { $0.state != .up }.map(\.name),
             isUpToDate: state.knowsMembers(at: now),
             unixSeconds: Date.now.unixSeconds

@@ -90,7 +90,7 @@ extension SecretUse {
     }
 
     /// The names of the members that cannot read what this node writes.
-    package func membersLackingPrimary(among members: [Member]) -> [NodeName] {
+    package func membersLackingPrimary(among members: [NodeStatus]) -> [NodeName] {
         members.filter { $0.secrets?.accepts(primary) == false }.map(\.name)
     }
 }

@@ -23,7 +23,7 @@ package actor SecretRotator {
         init(_ state: NodeState) {
             server = state.storeServer
             epoch = state.epoch
-            peers = Set(state.view.peers.map(\.member.incarnation))
+            peers = Set(state.view.peers.map(\.status.incarnation))
         }
     }
 
@@ -149,13 +149,13 @@ package actor SecretRotator {
             let roundedUp = (expiry / step + 1) * step
             ledger.recordPasses([ledger.use.primary: roundedUp])
         }
-        for secrets in node.state.heartbeats.compactMap(\.member.secrets) {
+        for secrets in node.state.heartbeats.compactMap(\.status.secrets) {
             ledger.recordPasses(secrets.passExpiries)
         }
     }
 
     private var hasSecondaryWriter: Bool {
-        node.cluster.peers.contains { $0.member.secrets?.primary != ledger.use.primary }
+        node.cluster.peers.contains { $0.status.secrets?.primary != ledger.use.primary }
     }
 
     private var canSweep: Bool { node.state.knowsMembers(at: node.now) && !hasSecondaryWriter }
@@ -186,7 +186,7 @@ package actor SecretRotator {
 
         let state = node.state
         var problems: [Message] = []
-        let lacking = use.membersLackingPrimary(among: state.view.peers.map(\.member))
+        let lacking = use.membersLackingPrimary(among: state.view.peers.map(\.status))
         if !lacking.isEmpty {
             problems.append(.secretSwappedEarly(on: state.me.name, lacking: lacking))
         }

@@ -8,7 +8,7 @@ struct OwnStatus: Sendable {
     let sections: StatusSections
     let processDetails: ProcessDetails
 
-    func completing(_ status: Member) -> Member {
+    func completing(_ status: NodeStatus) -> NodeStatus {
         var status = status
         processDetails.fillIn(&status)
         status.registryDigest = registrar.state.registry.digest.value

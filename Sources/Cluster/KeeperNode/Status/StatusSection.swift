@@ -52,7 +52,7 @@ package final class StatusSection<Value: Equatable & Codable & Sendable>: Sendab
     /// Fetches the large values that have changed, and returns `peers`.
     package func refreshPeers() async -> [NodeName: Reading] {
         let announced = announced
-        let running = Set(announced.map(\.member.incarnation))
+        let running = Set(announced.map(\.status.incarnation))
         copies.withLock { $0 = $0.filter { running.contains($0.key) } }
 
         await withDiscardingTaskGroup { group in
@@ -68,7 +68,7 @@ package final class StatusSection<Value: Equatable & Codable & Sendable>: Sendab
         return peers
     }
 
-    private var announced: [(member: Member, entry: StatusSections.Entry)] {
+    private var announced: [(status: NodeStatus, entry: StatusSections.Entry)] {
         sections.peers().compactMap { member in
             let entries = member.sections.lazy.compactMap(StatusSections.Entry.init)
             return entries.first { $0.name.utf8.elementsEqual(name.utf8) }.map { (member, $0) }
@@ -77,7 +77,7 @@ package final class StatusSection<Value: Equatable & Codable & Sendable>: Sendab
 
     /// Returns our copy of a member's value, after updating it if the entry has a different one.
     @discardableResult
-    private func copy(of entry: StatusSections.Entry, from member: Member) -> Copy? {
+    private func copy(of entry: StatusSections.Entry, from member: NodeStatus) -> Copy? {
         let known = copies.withLock { $0[member.incarnation] }
         guard let json = entry.json, entry.digest != known?.digest else { return known }
 

@@ -4,7 +4,7 @@ import Synchronization
 
 /// The sections that this node's parts have added to its status.
 ///
-/// They travel in `Member.sections`, as "NAME DIGEST JSON". A section that does not fit there has no JSON, and the
+/// They travel in `NodeStatus.sections`, as "NAME DIGEST JSON". A section that does not fit there has no JSON, and the
 /// other nodes fetch it when its digest changes.
 package final class StatusSections: Sendable {
     struct Entry {
@@ -25,22 +25,22 @@ package final class StatusSections: Sendable {
     /// `scripts.lua` ignores a node whose heartbeat exceeds 8 KB, which is about 6 KB before encryption and Base64.
     static let maxInlineBytes = 4000
 
-    let peers: @Sendable () -> [Member]
+    let peers: @Sendable () -> [NodeStatus]
     /// Asks a peer for a section's JSON.
-    let fetch: @Sendable (_ name: String, _ peer: Member) async -> String?
+    let fetch: @Sendable (_ name: String, _ peer: NodeStatus) async -> String?
 
     private let texts = Mutex<[String: (header: String, json: String)]>([:])
     private let latestSummary = Mutex<[String]>([])
 
     init(
-        peers: @escaping @Sendable () -> [Member] = { [] },
-        fetch: @escaping @Sendable (String, Member) async -> String? = { _, _ in nil }
+        peers: @escaping @Sendable () -> [NodeStatus] = { [] },
+        fetch: @escaping @Sendable (String, NodeStatus) async -> String? = { _, _ in nil }
     ) {
         self.peers = peers
         self.fetch = fetch
     }
 
-    /// The value of `Member.sections`.
+    /// The value of `NodeStatus.sections`.
     var summary: [String] { latestSummary.withLock { $0 } }
 
     /// Returns a section's JSON.
@@ -68,7 +68,7 @@ package final class StatusSections: Sendable {
 
 extension NodeState {
     /// The other nodes whose statuses are recent enough to count, including those that are shutting down.
-    var reportingPeers: [Member] {
-        view.members.filter { $0.name != me.name && ($0.hasHeartbeat || $0.isResponding) }.map(\.member)
+    var reportingPeers: [NodeStatus] {
+        view.members.filter { $0.name != me.name && ($0.hasHeartbeat || $0.isResponding) }.map(\.status)
     }
 }

@@ -166,10 +166,10 @@ package final class RedisStore: Store {
     // MARK: Rotating the secret
 
     /// Returns the running nodes whose entries can be decrypted, without joining the cluster.
-    package func runningMembers(before deadline: ContinuousClock.Instant) async throws(StoreError) -> [Member] {
+    package func runningMembers(before deadline: ContinuousClock.Instant) async throws(StoreError) -> [NodeStatus] {
         do {
             let reply = try await runner.runInBackground(runner.scripts.listNodes(), before: deadline)
-            return try runner.scripts.members(in: reply).filter { !$0.isMissing }.map(\.member)
+            return try runner.scripts.members(in: reply).filter { !$0.isMissing }.map(\.status)
         } catch {
             throw StoreError(error)
         }

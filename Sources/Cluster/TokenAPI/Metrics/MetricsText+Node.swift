@@ -8,7 +8,7 @@ import KeeperNode
 ///
 /// `MetricsController` adds the server's metrics.
 extension MetricsText {
-    mutating func addState(of status: NodeStatus) {
+    mutating func addState(of status: NodeOverview) {
         let health = status.health
         add("info", "Always 1, labeled with the node's name.", by: "node", [health.node: 1])
         add("ready", "Whether this node is ready to receive traffic.", flag: health.isReady)
@@ -20,7 +20,7 @@ extension MetricsText {
         add("fault", "Whether this node has a fault.", samples: faults)
     }
 
-    mutating func addMembers(_ members: [MemberStatus]) {
+    mutating func addMembers(_ members: [ClusterMember]) {
         let upFlags = members.map { Sample(["member": $0.name.rawValue], $0.state == .up ? 1 : 0) }
         let crashes = members.map { Sample(["member": $0.name.rawValue], $0.crashAges.count) }
         add("member_up", "Whether a member is up, rather than stopped, lost or unknown.", samples: upFlags)

@@ -25,8 +25,8 @@ struct StatusBuilder {
 
     private let alarms: [Alarm]
     private let snapshot: Snapshot
-    private let members: [MemberStatus]
-    private let status: NodeStatus
+    private let members: [ClusterMember]
+    private let status: NodeOverview
     private let language: Language
     private let isConfined: Bool
     private let addressee: Addressee
@@ -53,8 +53,8 @@ struct StatusBuilder {
         var members = snapshot.node.view.members
         // The view has only the core's part of this node's own status.
         let me = node.me
-        if let index = members.firstIndex(where: { $0.member.incarnation == me.incarnation }) {
-            members[index].member = me
+        if let index = members.firstIndex(where: { $0.status.incarnation == me.incarnation }) {
+            members[index].status = me
         }
         self.members = members
         registryState = node.registryState
@@ -116,7 +116,7 @@ struct StatusBuilder {
 
     private var notes: [Message] {
         var notes: [Message] = []
-        let running = members.filter { $0.state == .up }.map(\.member)
+        let running = members.filter { $0.state == .up }.map(\.status)
         // An older version does not say when it has fetched.
         let unproven = running.filter { $0.fetchedAt == nil && $0.accountsDigest != nil }.map(\.name)
         if !isConfined, running.count > 1, !unproven.isEmpty, !status.credentials.isEmpty {
@@ -153,8 +153,8 @@ struct StatusBuilder {
         )
     }
 
-    private func peer(from seen: MemberStatus) -> StatusDocument.Peer {
-        let member = seen.member
+    private func peer(from seen: ClusterMember) -> StatusDocument.Peer {
+        let member = seen.status
         let leader = status.health.leader ?? snapshot.node.view.leaderNamedByPeers?.name
         return StatusDocument.Peer(
             name: member.name.rawValue,

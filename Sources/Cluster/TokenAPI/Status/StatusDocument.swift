@@ -95,12 +95,12 @@ package struct StatusDocument: Codable, Sendable {
     package struct Peer: Codable, Sendable {
         package var name: String
         package var address: String
-        package var state: MemberStatus.State
+        package var state: ClusterMember.State
         /// Whether a lost node is known to have crashed.
         package var crashed: Bool
         /// The number of crashes in the last hour.
         package var crashes: Int
-        /// See `MemberStatus.unqueuedEvents`.
+        /// See `ClusterMember.unqueuedEvents`.
         package var unqueuedEvents: Int
         package var leader: Bool
         package var lastSeenMs: Int64

@@ -20,7 +20,7 @@ struct ExpiryWatch {
     /// Returns an alarm for each of the `expiring` clients that has used a valid key in the last week.
     ///
     /// If there are too many, those that expire last are left out.
-    mutating func alarms(about expiring: [Client], keyUses: [[UInt8]: [KeyUse]], at now: Int) -> [Alarm] {
+    mutating func alarms(about expiring: [Client], keyUses: [[UInt8]: [ClientKeyUse]], at now: Int) -> [Alarm] {
         var uses: [String: Int] = [:]
         var alarms: [Alarm] = []
         for client in expiring.sorted(by: { ($0.expiry ?? .max, $0.id) < ($1.expiry ?? .max, $1.id) }) {

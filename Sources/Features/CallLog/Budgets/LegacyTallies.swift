@@ -9,7 +9,7 @@ struct LegacyTallies {
     /// Returns the clients' tallies for a day, and tries to delete their records, whose room the key uses need.
     func take(of clients: [String], on day: BeijingDay) async throws(StoreError) -> BudgetReport {
         var report = BudgetReport(day: day.number)
-        var deletions: [KeyUsesReplacement] = []
+        var deletions: [RecordSwap] = []
         for secret in keyring.perSecret {
             let records = clients.flatMap { client in
                 ["0", "1"].map { parity in (client: client, id: secret.id(of: ["tally", client, parity])) }
@@ -20,7 +20,7 @@ struct LegacyTallies {
                     // Another day's record does not decrypt, and reads as empty.
                     let table = secret.decryptTable(text, context: "tally \(day.number) \(record.client)")
                     report.sent[record.client, default: CallTally()].merge(Self.tally(in: table))
-                    deletions.append(KeyUsesReplacement(id: record.id, old: text, new: ""))
+                    deletions.append(RecordSwap(id: record.id, old: text, new: ""))
                 }
             }
         }

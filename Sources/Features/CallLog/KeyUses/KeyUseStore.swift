@@ -7,7 +7,7 @@ struct KeyUseStore {
     private struct StoredUses {
         let digest: [UInt8]
         let text: String
-        let uses: [KeyUse]
+        let uses: [ClientKeyUse]
     }
 
     private static let maxMergeAttempts = 10
@@ -18,12 +18,12 @@ struct KeyUseStore {
     /// Returns the usage records for each key.
     ///
     /// Keys that have never been used are omitted.
-    func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [KeyUse]] {
-        var found: [[UInt8]: [KeyUse]] = [:]
+    func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [ClientKeyUse]] {
+        var found: [[UInt8]: [ClientKeyUse]] = [:]
         // Read the secondary secret's records first, because `reencrypt` may be moving them.
         for secret in keyring.perSecret.reversed() {
             for record in try await KeyUseStore(store: store, keyring: secret).records(of: digests) {
-                found[record.digest] = KeyUse.latest(of: found[record.digest, default: []] + record.uses)
+                found[record.digest] = ClientKeyUse.latest(of: found[record.digest, default: []] + record.uses)
             }
         }
         return found
@@ -39,22 +39,24 @@ struct KeyUseStore {
                 try await merge(&updates)
             }
             guard updates.isEmpty else { throw .timedOut }
-            _ = try await store.replace([KeyUsesReplacement(id: old.id(of: record.digest), old: record.text, new: "")])
+            _ = try await store.replace([RecordSwap(id: old.id(of: record.digest), old: record.text, new: "")])
         }
     }
 
     /// Merges usage records into the store and removes them from `updates`.
     ///
     /// If another node updated a key concurrently, its records stay in `updates` for the next attempt.
-    func merge(_ updates: inout [[UInt8]: [KeyUse]]) async throws(StoreError) {
+    func merge(_ updates: inout [[UInt8]: [ClientKeyUse]]) async throws(StoreError) {
         for digests in Array(updates.keys).chunks {
             let ids = digests.map(id)
             let oldTexts = try await store.keyUses(of: ids)
             let replacements = digests.indices.map { index in
                 let digest = digests[index]
-                let merged = KeyUse.latest(of: updates[digest, default: []] + decrypt(oldTexts[index], of: digest))
+                let merged = ClientKeyUse.latest(
+                    of: updates[digest, default: []] + decrypt(oldTexts[index], of: digest)
+                )
                 let text = keyring.encryptTable(merged.map(\.fields), context: context(of: digest))
-                return KeyUsesReplacement(id: ids[index], old: oldTexts[index], new: text)
+                return RecordSwap(id: ids[index], old: oldTexts[index], new: text)
             }
             let rejectedIDs = try await store.replace(replacements)
             for (digest, id) in zip(digests, ids) where !rejectedIDs.contains(id) {
@@ -77,7 +79,7 @@ struct KeyUseStore {
 
     private func context(of digest: [UInt8]) -> String { "seen \(digest.hex)" }
 
-    private func decrypt(_ text: String, of digest: [UInt8]) -> [KeyUse] {
-        keyring.decryptTable(text, context: context(of: digest)).compactMap(KeyUse.init(fields:))
+    private func decrypt(_ text: String, of digest: [UInt8]) -> [ClientKeyUse] {
+        keyring.decryptTable(text, context: context(of: digest)).compactMap(ClientKeyUse.init(fields:))
     }
 }

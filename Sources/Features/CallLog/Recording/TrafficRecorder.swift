@@ -13,7 +13,7 @@ package final class TrafficRecorder: Sendable {
         var succeeded: [CallRecord] = []
         var failed: [CallRecord] = []
         var usage: [BeijingDay.Hour: [UsageKey: UsageCounts]] = [:]
-        var keyUses: [[UInt8]: [KeyUse]] = [:]
+        var keyUses: [[UInt8]: [ClientKeyUse]] = [:]
     }
 
     /// How much data the store has not acknowledged, because it was unavailable or full.
@@ -115,9 +115,9 @@ package final class TrafficRecorder: Sendable {
         }
         guard isNew else { return }
 
-        let keyUse = KeyUse(address: address, at: .now)
+        let keyUse = ClientKeyUse(address: address, at: .now)
         buffer.withLock { buffer in
-            buffer.keyUses[digest] = KeyUse.latest(of: [keyUse] + buffer.keyUses[digest, default: []])
+            buffer.keyUses[digest] = ClientKeyUse.latest(of: [keyUse] + buffer.keyUses[digest, default: []])
         }
     }
 

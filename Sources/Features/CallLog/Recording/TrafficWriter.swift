@@ -20,7 +20,7 @@ struct TrafficWriter {
     private let keyring: Keyring
     private let recorder: TrafficRecorder
     private let logger: Logger
-    private var unwrittenKeyUses: [[UInt8]: [KeyUse]] = [:]
+    private var unwrittenKeyUses: [[UInt8]: [ClientKeyUse]] = [:]
     private var unmarkedGaps: Set<BeijingDay> = []
     /// Whether any write has been attempted during this flush.
     private var hasTried = false
@@ -98,8 +98,8 @@ struct TrafficWriter {
         return droppedCount
     }
 
-    private mutating func write(_ keyUses: [[UInt8]: [KeyUse]]) async {
-        unwrittenKeyUses.merge(keyUses) { KeyUse.latest(of: $1 + $0) }
+    private mutating func write(_ keyUses: [[UInt8]: [ClientKeyUse]]) async {
+        unwrittenKeyUses.merge(keyUses) { ClientKeyUse.latest(of: $1 + $0) }
         guard !unwrittenKeyUses.isEmpty else { return }
         _ = await attempt { writer throws(StoreError) in
             try await KeyUseStore(store: writer.store, keyring: writer.keyring).merge(&writer.unwrittenKeyUses)

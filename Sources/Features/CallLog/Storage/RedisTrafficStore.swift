@@ -42,7 +42,7 @@ package struct RedisTrafficStore: TrafficStore {
             _ = try await store.batches(of: .failed, from: 0)
             _ = try await store.add([UsageRow.Increment(row, owner: "check", limit: 1)], day: 0)
             _ = try await store.usage(day: 0, cursor: nil)
-            _ = try await store.replace([KeyUsesReplacement(id: "check", old: "", new: "check")])
+            _ = try await store.replace([RecordSwap(id: "check", old: "", new: "check")])
         } catch {
             failure = error
         }
@@ -129,7 +129,7 @@ package struct RedisTrafficStore: TrafficStore {
         return ids.indices.map { reply[$0].text }
     }
 
-    package func replace(_ replacements: [KeyUsesReplacement]) async throws(StoreError) -> Set<String> {
+    package func replace(_ replacements: [RecordSwap]) async throws(StoreError) -> Set<String> {
         let keys = replacements.map { keyUsesKey(id: $0.id) }
         let rejected = try await write(
             "replace",

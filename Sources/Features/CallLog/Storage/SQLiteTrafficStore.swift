@@ -154,7 +154,7 @@ package struct SQLiteTrafficStore: TrafficStore {
         }
     }
 
-    package func replace(_ replacements: [KeyUsesReplacement]) async throws(StoreError) -> Set<String> {
+    package func replace(_ replacements: [RecordSwap]) async throws(StoreError) -> Set<String> {
         try await database.write { db in
             let now = Date.now.timeIntervalSince1970
             var rejected: Set<String> = []

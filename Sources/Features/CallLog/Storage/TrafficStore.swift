@@ -33,7 +33,7 @@ package protocol TrafficStore: Sendable {
     /// Applies each replacement if its `old` text matches the stored value, and returns the ids that did not match.
     ///
     /// An empty `new` text deletes the record.
-    func replace(_ replacements: [KeyUsesReplacement]) async throws(StoreError) -> Set<String>
+    func replace(_ replacements: [RecordSwap]) async throws(StoreError) -> Set<String>
 
     /// Says since when the usage and the key uses are complete.
     func coverage() async throws(StoreError) -> TrafficCoverage
@@ -48,7 +48,7 @@ package protocol TrafficStore: Sendable {
 /// A compare-and-swap update to a key's usage records.
 ///
 /// Several nodes may try to update the same record at once.
-package struct KeyUsesReplacement: Sendable {
+package struct RecordSwap: Sendable {
     package let id: String
     package let old: String
     package let new: String

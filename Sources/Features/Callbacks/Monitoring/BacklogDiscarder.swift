@@ -28,7 +28,7 @@ struct BacklogDiscarder: Sendable {
         if let error = monitor.overview.redisError { throw error }
 
         let view = node.cluster
-        let counts = await discardRows(of: subscriber, hereAndOn: view.peers.map(\.member))
+        let counts = await discardRows(of: subscriber, hereAndOn: view.peers.map(\.status))
         let queuedCount = try await store.shared?.discard(subscriber) ?? 0
 
         for _ in 1...InboxRecords.maxAttempts {
@@ -43,7 +43,7 @@ struct BacklogDiscarder: Sendable {
     }
 
     /// Returns how many events each node that confirmed had only on its disk.
-    private func discardRows(of subscriber: Subscriber.ID, hereAndOn peers: [Member]) async -> [NodeName: Int] {
+    private func discardRows(of subscriber: Subscriber.ID, hereAndOn peers: [NodeStatus]) async -> [NodeName: Int] {
         await withTaskGroup(of: (NodeName, Int?).self) { group in
             group.addTask { (node.state.me.name, await relay.discard(subscriber)) }
             for peer in peers {

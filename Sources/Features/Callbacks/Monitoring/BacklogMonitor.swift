@@ -16,7 +16,7 @@ final class BacklogMonitor: Sendable {
         var alarms: [Alarm] = []
         var nextRefresh = ContinuousClock.now
         /// The peers' latest reports, and those of vanished peers until the roster has them.
-        var lastSeen: [NodeReport] = []
+        var lastSeen: [InboxReport] = []
         var lastRedisLoss = Date(unixMilliseconds: 0)
         var firstRefreshAt: ContinuousClock.Instant?
         var hasPurged = false
@@ -32,7 +32,7 @@ final class BacklogMonitor: Sendable {
     private let report: OwnReport
     private let store: EventStore
     private let relay: Relay
-    private let section: StatusSection<NodeReport>
+    private let section: StatusSection<InboxReport>
     private let state = Mutex(State())
 
     init(
@@ -193,7 +193,7 @@ final class BacklogMonitor: Sendable {
     }
 
     /// Nodes cloned from one state directory would pass for one renamed node, so the last by name picks a new id.
-    private func renewInboxID(of own: NodeReport, ifSharedWith peers: [NodeReport]) async {
+    private func renewInboxID(of own: InboxReport, ifSharedWith peers: [InboxReport]) async {
         guard own.inbox != nil, peers.contains(where: { $0.inbox == own.inbox && $0.node < own.node }) else { return }
         try? await store.inbox.renewID()
     }
@@ -201,7 +201,7 @@ final class BacklogMonitor: Sendable {
     /// The moment just before the oldest event that another running node holds would expire.
     ///
     /// Dropping that event from Redis would only make its node offer it again.
-    private static func earliestExpiry(on peers: [NodeReport]) -> Date {
+    private static func earliestExpiry(on peers: [InboxReport]) -> Date {
         guard let oldest = peers.flatMap(\.queues.values).compactMap(\.oldest).min() else { return .distantFuture }
         return oldest + StoredEvent.maxAge.inSeconds - 1
     }

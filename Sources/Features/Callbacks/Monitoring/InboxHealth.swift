@@ -18,7 +18,7 @@ struct InboxHealth: Sendable {
     let alarmBoard: AlarmBoard
     let store: EventStore
     let monitor: BacklogMonitor
-    let keyUses: KeyUses
+    let keyUses: CallbackKeyTracker
     let logger: Logger
 
     /// Tests the disk every second while it is in doubt, and once up front so that no push has to find the fault.

@@ -34,7 +34,7 @@ extension InboxOverview {
     }
 
     /// Returns the alarms for absent members that have the only copy of some events.
-    static func strandedEventAlarms(on members: [MemberStatus]) -> [Alarm] {
+    static func strandedEventAlarms(on members: [ClusterMember]) -> [Alarm] {
         let holders = members.filter { $0.unqueuedEvents > 0 && $0.silence >= maxDowntime }
         let largestFirst = holders.sorted { $0.unqueuedEvents > $1.unqueuedEvents }
         return largestFirst.prefix(maxAlarms).map { .eventsStranded($0.name, count: $0.unqueuedEvents) }

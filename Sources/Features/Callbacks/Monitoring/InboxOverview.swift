@@ -47,9 +47,9 @@ package struct InboxOverview: Sendable {
     /// When this node last found its inbox damaged or replaced.
     var damagedAt: Date?
     /// The reports of the other running nodes.
-    var peers: [NodeReport] = []
+    var peers: [InboxReport] = []
     /// The last reports of the inboxes that their nodes have abandoned.
-    private(set) var replaced: [NodeReport] = []
+    private(set) var replaced: [InboxReport] = []
     /// Whether this node has been reading reports long enough to have seen every active peer.
     var knowsAllPeers = false
 
@@ -60,7 +60,8 @@ package struct InboxOverview: Sendable {
     /// - Parameters:
     ///   - records: They stand in for the inboxes that no running node reports.
     ///   - redis: Nil on a single node or if Redis is unavailable.
-    init(own: NodeReport, peers: [NodeReport] = [], records: [InboxRecords.Record] = [], redis: SharedQueue.Snapshot?) {
+    init(own: InboxReport, peers: [InboxReport] = [], records: [InboxRecords.Record] = [], redis: SharedQueue.Snapshot?)
+    {
         let running = [own] + peers
         let absent = records.filter { !running.contains(where: $0.report.isOfSameInbox) }
         let stopped = absent.filter { !$0.isReplaced }.map(\.report)

@@ -12,7 +12,7 @@ struct InboxRecords {
     ///
     /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
     struct Record: Codable, Equatable, Sendable {
-        var report: NodeReport
+        var report: InboxReport
         /// Whether the node has since started with another inbox.
         var isReplaced = false
         /// When a replaced inbox was found to hold events that are not in Redis.
@@ -48,7 +48,7 @@ struct InboxRecords {
     }
 
     /// Records this node's report, unless that has not changed or its record is younger than `lag`.
-    mutating func recordOwn(_ report: NodeReport, lag: Duration, at now: Date) {
+    mutating func recordOwn(_ report: InboxReport, lag: Duration, at now: Date) {
         if let recorded = record(of: report)?.report {
             let isRecent = abs(now.timeIntervalSince(recorded.changedAt)) < lag.inSeconds
             // A discard that did not reach this node has taken a queue out of its record.
@@ -59,7 +59,7 @@ struct InboxRecords {
     }
 
     /// Records the last report that we saw from another node, unless its record is as new.
-    mutating func recordLastSeen(_ report: NodeReport) {
+    mutating func recordLastSeen(_ report: InboxReport) {
         if let recordedAt = record(of: report)?.report.changedAt, recordedAt >= report.changedAt { return }
         replaceRecord(with: report)
     }
@@ -67,7 +67,7 @@ struct InboxRecords {
     /// Updates the records of the inboxes that no running node reports, and notices which have been replaced.
     ///
     /// - Parameter redis: Must be newer than the records, or it would not show the events that they have offered.
-    mutating func update(running: [NodeReport], redis: SharedQueue.Snapshot, at now: Date) {
+    mutating func update(running: [InboxReport], redis: SharedQueue.Snapshot, at now: Date) {
         records = records.compactMap { record in
             let holders = running.filter { $0.inbox == record.report.inbox }.map(\.node)
             if holders.contains(record.report.node) { return Record(report: record.report) }
@@ -93,9 +93,9 @@ struct InboxRecords {
         }
     }
 
-    private func record(of report: NodeReport) -> Record? { records.first { $0.report.isOfSameInbox(as: report) } }
+    private func record(of report: InboxReport) -> Record? { records.first { $0.report.isOfSameInbox(as: report) } }
 
-    private mutating func replaceRecord(with report: NodeReport) {
+    private mutating func replaceRecord(with report: InboxReport) {
         guard report.inbox != nil, backlogs[report.node] != nil else { return }
         records.removeAll { $0.report.isOfSameInbox(as: report) }
         records.append(Record(report: report.durablePart))
@@ -110,7 +110,7 @@ extension InboxRecords.Record {
     }
 }
 
-extension NodeReport {
+extension InboxReport {
     /// Does what the node would do if it ran: an offered event that has left Redis was delivered, unless Redis lost it.
     fileprivate mutating func recount(in redis: SharedQueue.Snapshot) {
         for (subscriber, var counts) in queues {

@@ -3,10 +3,10 @@ import KeeperConfiguration
 import KeeperCore
 import Synchronization
 
-/// This node's `NodeReport`, in which deliveries record how they went.
+/// This node's `InboxReport`, in which deliveries record how they went.
 final class OwnReport: Sendable {
     private struct State {
-        var report: NodeReport
+        var report: InboxReport
         /// When each entry in `report.unreachable` expires.
         var unreachableUntil: [Subscriber.ID: ContinuousClock.Instant] = [:]
     }
@@ -19,12 +19,12 @@ final class OwnReport: Sendable {
     private let state: Mutex<State>
 
     init(node: NodeName) {
-        state = Mutex(State(report: NodeReport(node: node)))
+        state = Mutex(State(report: InboxReport(node: node)))
     }
 
-    var value: NodeReport { state.withLock { $0.report } }
+    var value: InboxReport { state.withLock { $0.report } }
 
-    func update(_ change: (inout NodeReport) -> Void) {
+    func update(_ change: (inout InboxReport) -> Void) {
         state.withLock { change(&$0.report) }
     }
 

@@ -198,7 +198,7 @@ package final class CallbackReceiver: Sendable {
     private func canBeRetriedElsewhere(_ request: Request) -> Bool {
         guard request.headers.contains(Self.retryHeader) else { return false }
         guard Self.announcedBytes(of: request) <= Self.maxRetriedBodyBytes else { return false }
-        return node.cluster.peers.contains { !$0.member.faults.contains(.disk) }
+        return node.cluster.peers.contains { !$0.status.faults.contains(.disk) }
     }
 
     private static func response(with reply: PassiveReply, to push: IncomingPush) -> Response {

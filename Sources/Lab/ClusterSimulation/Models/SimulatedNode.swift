@@ -130,7 +130,11 @@ final class SimulatedNode {
     private var roster: Roster {
         var roster = Roster()
         for node in world.nodes {
-            roster.register(Member(name: node.name, incarnation: 0, address: node.name.rawValue), as: .running, at: now)
+            roster.register(
+                NodeStatus(name: node.name, incarnation: 0, address: node.name.rawValue),
+                as: .running,
+                at: now
+            )
         }
         return roster
     }
@@ -166,7 +170,7 @@ final class SimulatedNode {
         _ schedule: Schedule,
         seed: UInt64
     ) -> Node {
-        let me = Member(name: name, incarnation: seed | 1, address: name.rawValue)
+        let me = NodeStatus(name: name, incarnation: seed | 1, address: name.rawValue)
         return Node(me: me, apps: credentials.apps, schedule: schedule, seed: seed) { Fingerprint($0.secret) }
     }
 
@@ -252,7 +256,7 @@ final class SimulatedNode {
     private func perform(_ action: Action) {
         switch action {
         case .send(.tick(var tick)):
-            tick.member = addingShellState(to: tick.member)
+            tick.status = addingShellState(to: tick.status)
             send(.tick(tick))
         case .send(let command):
             send(command)
@@ -353,14 +357,14 @@ final class SimulatedNode {
         }
     }
 
-    private func addingShellState(to status: Member) -> Member {
+    private func addingShellState(to status: NodeStatus) -> NodeStatus {
         var status = status
         status.isReady = snapshot.reasonsNotReady(at: now).isEmpty
         status.hasToken = snapshot.hasToken(at: now)
         return status
     }
 
-    private func requestStatus(of member: Member) {
+    private func requestStatus(of member: NodeStatus) {
         let request = PendingRequest<StatusResponse>(from: self, within: Schedule.statusTimeout.inSeconds) { response in
             .statusRequestEnded(member.name, response ?? .failed(PeerFailure("timed out")))
         }

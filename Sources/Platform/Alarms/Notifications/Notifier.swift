@@ -11,7 +11,7 @@ package struct Notifier: Sendable {
     /// The section of a node's status that says when it sends.
     ///
     /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
-    package struct Turn: Equatable, Codable, Sendable {
+    package struct Bid: Equatable, Codable, Sendable {
         /// Lower ranks send first, and nil means that the node cannot send at all.
         var rank: Int?
         package var isClaiming: Bool
@@ -45,7 +45,7 @@ package struct Notifier: Sendable {
     }
 
     package var log: NotificationLog { agenda.log }
-    package var turn: Turn { Turn(rank: canSend ? rank : nil, isClaiming: claimedAt != nil) }
+    package var bid: Bid { Bid(rank: canSend ? rank : nil, isClaiming: claimedAt != nil) }
 
     private var rank: Int { alarm == nil ? 0 : 1 }
 
@@ -60,7 +60,7 @@ package struct Notifier: Sendable {
     /// - Parameter isAlone: Whether no other node is up.
     package mutating func check(
         _ list: AlarmList,
-        peers: [NodeName: Turn],
+        peers: [NodeName: Bid],
         canSend: Bool,
         isAlone: Bool,
         at now: Instant
@@ -97,7 +97,7 @@ package struct Notifier: Sendable {
         nextAttempt = .origin
     }
 
-    private mutating func takesTurn(among peers: [NodeName: Turn], at now: Instant) -> Bool {
+    private mutating func takesTurn(among peers: [NodeName: Bid], at now: Instant) -> Bool {
         let nodesBefore = peers.count { name, peer in peer.rank.map { ($0, name) < (rank, node) } == true }
         dueSince = dueSince ?? now
         guard let dueSince, now - dueSince >= Self.waitPerNode * nodesBefore else {

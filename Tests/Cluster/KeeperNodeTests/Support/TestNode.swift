@@ -21,7 +21,7 @@ struct TestNode {
     let task: Task<Void, Never>
 
     var parts: NodeParts { service.parts }
-    var status: NodeStatus { parts.view.snapshot.status(at: parts.view.now) }
+    var status: NodeOverview { parts.view.snapshot.status(at: parts.view.now) }
     var alarmKinds: [ClusterAlarm.Kind] {
         parts.diagnostics.alarms(in: parts.view.snapshot).local.compactMap { ClusterAlarm.Kind(rawValue: $0.kind) }
     }

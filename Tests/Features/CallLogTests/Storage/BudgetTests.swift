@@ -123,7 +123,7 @@ extension StoreTests {
                         try await server.send("SET", key(name), "\(longAgo)")
                     }
                     try await traffic.count(["a"], day: today)
-                    _ = try await traffic.replace([KeyUsesReplacement(id: "a", old: "", new: "seen")])
+                    _ = try await traffic.replace([RecordSwap(id: "a", old: "", new: "seen")])
                     #expect(try await traffic.coverage() == TrafficCoverage(usageSince: longAgo, keyUsesSince: longAgo))
 
                     try await fill(traffic)
@@ -152,7 +152,7 @@ extension StoreTests {
             let text = String(repeating: "x", count: 700)
             for hundred in 1...3 {
                 let ids = (1...100).map { "\(hundred)-\($0)" }
-                _ = try await traffic.replace(ids.map { KeyUsesReplacement(id: $0, old: "", new: text) })
+                _ = try await traffic.replace(ids.map { RecordSwap(id: $0, old: "", new: text) })
             }
         }
 

@@ -105,10 +105,10 @@ extension StoreTests {
         @Test(arguments: Backend.all)
         func `key usage is replaced only if the old value matches`(backend: Backend) async throws {
             try await backend.withTraffic { store in
-                _ = try await store.replace([KeyUsesReplacement(id: "a", old: "", new: "first")])
+                _ = try await store.replace([RecordSwap(id: "a", old: "", new: "first")])
                 let late = [
-                    KeyUsesReplacement(id: "a", old: "", new: "lost"),
-                    KeyUsesReplacement(id: "b", old: "", new: "other"),
+                    RecordSwap(id: "a", old: "", new: "lost"),
+                    RecordSwap(id: "b", old: "", new: "other"),
                 ]
                 #expect(try await store.replace(late) == ["a"])
                 #expect(try await store.keyUses(of: ["a", "none", "b"]) == ["first", "", "other"])

@@ -35,7 +35,7 @@ extension StoreTests {
             try await withRedisTraffic { store, server in
                 try await store.append("batch", count: 1, to: .failed)
                 try await store.count(["a"], owner: "shop")
-                _ = try await store.replace([KeyUsesReplacement(id: "a", old: "", new: "seen")])
+                _ = try await store.replace([RecordSwap(id: "a", old: "", new: "seen")])
 
                 var days: [String: Int64] = [:]
                 for name in try await server.send("KEYS", "*").elements.map(\.text) {
@@ -70,7 +70,7 @@ extension StoreTests {
                 try await store.count(["a"], owner: "shop")
                 #expect(try await store.texts(of: .failed) == ["batch"])
                 #expect(try await store.allRows().mapValues(\.counts.calls) == ["a": 1])
-                #expect(try await store.replace([KeyUsesReplacement(id: "a", old: "", new: "seen")]).isEmpty)
+                #expect(try await store.replace([RecordSwap(id: "a", old: "", new: "seen")]).isEmpty)
             }
         }
 

@@ -68,7 +68,7 @@ struct PeerPolling {
     private var lookupCount = 0
     private var hasReportToShare = false
 
-    func nextPeer(among peers: [Member]) -> Member? { peers.isEmpty ? nil : peers[lookupCount % peers.count] }
+    func nextPeer(among peers: [NodeStatus]) -> NodeStatus? { peers.isEmpty ? nil : peers[lookupCount % peers.count] }
 
     mutating func lookupWasSent(at now: Instant) {
         lookupCount += 1

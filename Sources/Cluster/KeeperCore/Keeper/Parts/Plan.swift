@@ -9,9 +9,9 @@ struct Plan {
         case probe
         case askForQuota
         /// Ask the last leader for the credential.
-        case ask(Member)
+        case ask(NodeStatus)
         /// Ask a peer for its current credential.
-        case lookUp(Member)
+        case lookUp(NodeStatus)
     }
 
     private(set) var step: Step?

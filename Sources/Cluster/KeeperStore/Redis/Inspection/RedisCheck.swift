@@ -12,7 +12,7 @@ struct RedisCheck {
     static let wantedReplicas = 2
 
     private static let roundTripTries = 5
-    private static let member = Member(name: NodeName("check"), incarnation: 1, address: "")
+    private static let member = NodeStatus(name: NodeName("check"), incarnation: 1, address: "")
     private static let recordID = CredentialID(AppID("check"))
 
     /// Works on scratch keys.
@@ -43,14 +43,14 @@ struct RedisCheck {
     ///
     /// The `store` script is skipped. It needs a real token, and `put` uses all the same Redis commands.
     func runProtocol() async throws(RedisError) {
-        var tick = Tick(member: Self.member)
-        tick.expired = Heartbeat()
+        var tick = Tick(status: Self.member)
+        tick.expired = LeaseBeat()
         tick.cursor = 0
 
         // Send both kinds of tick: a leaving node deletes its entry in the list of nodes, and any other writes it.
         var leavingTick = tick
         leavingTick.isLeaving = true
-        let epoch = try await perform(.tick(leavingTick)).heartbeat.epoch
+        let epoch = try await perform(.tick(leavingTick)).leaseBeat.epoch
         try await perform(.tick(tick))
 
         let id = Self.recordID
@@ -118,7 +118,7 @@ struct RedisCheck {
         try await redis.send(["ZADD", keys.changes, "+inf", "future", "1", oversized], before: deadline)
         try await redis.send(["LPUSH", keys.history(.terms), oversized], before: deadline)
 
-        var tick = Tick(member: Self.member)
+        var tick = Tick(status: Self.member)
         tick.cursor = 0
         try await perform(.tick(tick))
         _ = try await runner.history(.terms, limit: 1, before: deadline)

@@ -35,7 +35,7 @@ struct ScriptReply: Sendable {
 
 /// The result of the `tick` script.
 struct TickResult {
-    let heartbeat: Heartbeat
+    let leaseBeat: LeaseBeat
     /// The incarnation of the lease's holder, or an empty string if there is none.
     let holder: String
     let encryptedHolder: String
@@ -49,7 +49,7 @@ struct TickResult {
 
     init(_ result: RedisReply) throws(RedisError) {
         var fields = FieldReader(result)
-        heartbeat = try Heartbeat(epoch: fields.counter(), beat: fields.counter())
+        leaseBeat = try LeaseBeat(epoch: fields.counter(), beat: fields.counter())
         holder = fields.text()
         encryptedHolder = fields.text()
         nodes = try fields.list().map(StoredNode.init)

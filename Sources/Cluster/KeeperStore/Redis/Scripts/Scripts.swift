@@ -11,7 +11,7 @@ import Synchronization
 final class Scripts: Sendable {
     /// A node's description, encrypted for each of the two places where a tick writes it.
     private struct EncryptedMember {
-        let member: Member
+        let status: NodeStatus
         let forLease: String
         let forNodeList: String
     }
@@ -53,11 +53,11 @@ final class Scripts: Sendable {
     }
 
     private func arguments(of tick: Tick) -> [String] {
-        let encrypted = encrypt(tick.member)
+        let encrypted = encrypt(tick.status)
         return [
-            number(tick.member.incarnation),  // incarnation
-            tick.member.name.rawValue,  // node
-            tick.member.address,  // address
+            number(tick.status.incarnation),  // incarnation
+            tick.status.name.rawValue,  // node
+            tick.status.address,  // address
             encrypted.forLease,  // encryptedHolder
             encrypted.forNodeList,  // encryptedMember
             flag(tick.isLeaving),  // isLeaving
@@ -109,12 +109,12 @@ final class Scripts: Sendable {
         ]
     }
 
-    private func encrypt(_ member: Member) -> EncryptedMember {
+    private func encrypt(_ member: NodeStatus) -> EncryptedMember {
         lastEncryptedMember.withLock { last in
-            if let last, last.member == member { return last }
+            if let last, last.status == member { return last }
 
             let encrypted = EncryptedMember(
-                member: member,
+                status: member,
                 forLease: keyring.encryptJSON(member, context: Context.holder(number(member.incarnation))),
                 forNodeList: keyring.encryptJSON(member, context: Context.node(member.name.rawValue))
             )
@@ -140,7 +140,7 @@ final class Scripts: Sendable {
         return reply
     }
 
-    func decryptHolder(_ encrypted: String, incarnation: String) -> Member? {
+    func decryptHolder(_ encrypted: String, incarnation: String) -> NodeStatus? {
         keyring.decryptJSON(encrypted, context: Context.holder(incarnation))
     }
 
@@ -149,11 +149,11 @@ final class Scripts: Sendable {
     }
 
     private func fill(_ reply: inout StoreReply, from result: TickResult, of tick: Tick) throws(RedisError) {
-        reply.heartbeat = result.heartbeat
+        reply.leaseBeat = result.leaseBeat
         reply.isHeld = !result.holder.isEmpty
         reply.holder = decryptHolder(result.encryptedHolder, incarnation: result.holder)
-        reply.members = result.nodes.compactMap(decryptNode).sorted { $0.member.name < $1.member.name }
-        let knownNames = Set(reply.members.map(\.member.name) + [tick.member.name])
+        reply.members = result.nodes.compactMap(decryptNode).sorted { $0.status.name < $1.status.name }
+        let knownNames = Set(reply.members.map(\.status.name) + [tick.status.name])
         reply.hasForeignMembers = result.nodes.contains {
             $0.silence <= Schedule.missingAfter && !knownNames.contains(NodeName($0.name))
         }
@@ -167,7 +167,8 @@ final class Scripts: Sendable {
     }
 
     private func decryptNode(_ node: StoredNode) -> SeenMember? {
-        guard let member: Member = keyring.decryptJSON(node.encryptedMember, context: Context.node(node.name)) else {
+        guard let member: NodeStatus = keyring.decryptJSON(node.encryptedMember, context: Context.node(node.name))
+        else {
             return nil
         }
         return SeenMember(member, silence: node.silence, hasCrashed: node.hasCrashed)

@@ -7,7 +7,7 @@ import KeeperNode
 import Synchronization
 
 /// Tracks which callback keys WeChat has used most recently for each app, to tell whether it has the current ones.
-final class KeyUses: Sendable {
+final class CallbackKeyTracker: Sendable {
     /// A verified request, as the nodes report it to each other.
     struct Use: Codable, Equatable, Sendable {
         let app: AppID

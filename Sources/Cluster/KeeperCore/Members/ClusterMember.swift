@@ -1,5 +1,5 @@
 /// A node that belongs to the cluster, whether or not it is running.
-package struct MemberStatus: Equatable, Sendable {
+package struct ClusterMember: Equatable, Sendable {
     package enum State: String, Codable, Sendable {
         /// It sends heartbeats, or responds to this node.
         case up
@@ -15,7 +15,7 @@ package struct MemberStatus: Equatable, Sendable {
     static let crashWindow = Duration.seconds(3600)
 
     /// For an absent node, only the name, the incarnation, the address and the version may be known.
-    package var member: Member
+    package var status: NodeStatus
     package var state: State
     /// Whether the store has a recent heartbeat from it, which is always false during a store outage.
     package var hasHeartbeat = false
@@ -34,10 +34,10 @@ package struct MemberStatus: Equatable, Sendable {
     /// The number of callback events that exist only on an absent node's disk.
     package var unqueuedEvents = 0
 
-    package init(_ member: Member, state: State) {
-        self.member = member
+    package init(_ status: NodeStatus, state: State) {
+        self.status = status
         self.state = state
     }
 
-    package var name: NodeName { member.name }
+    package var name: NodeName { status.name }
 }

@@ -42,7 +42,7 @@ package struct DatedFailure: Codable, Equatable, Sendable {
 /// It has no timestamp that ticks, so an idle node's section stays the same.
 ///
 /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
-struct NodeReport: Codable, Equatable, Sendable {
+struct InboxReport: Codable, Equatable, Sendable {
     /// The maximum number of queues in a published report (see `truncated`).
     static let maxPublishedQueues = 256
 
@@ -59,12 +59,12 @@ struct NodeReport: Codable, Equatable, Sendable {
     var canUseQueues = true
     /// The subscribers that this node cannot reach, and leaves to other nodes.
     var unreachable: Set<Subscriber.ID> = []
-    var keyUses: [KeyUses.Use] = []
+    var keyUses: [CallbackKeyTracker.Use] = []
 
     var unqueuedCount: Int { queues.values.map(\.unqueuedCount).reduce(0, +) }
 
     /// The part of the report that stays true after the node has stopped.
-    var durablePart: NodeReport {
+    var durablePart: InboxReport {
         let used = queues.filter { $0.value.heldCount > 0 || $0.value.lostCount > 0 }
         let counts = used.mapValues { queue in
             var queue = queue
@@ -72,10 +72,10 @@ struct NodeReport: Codable, Equatable, Sendable {
             queue.lastFailure = nil
             return queue
         }
-        return NodeReport(node: node, inbox: inbox, queues: counts, lastRedisLoss: lastRedisLoss, changedAt: changedAt)
+        return InboxReport(node: node, inbox: inbox, queues: counts, lastRedisLoss: lastRedisLoss, changedAt: changedAt)
     }
 
-    func isOfSameInbox(as other: NodeReport) -> Bool { node == other.node && inbox == other.inbox }
+    func isOfSameInbox(as other: InboxReport) -> Bool { node == other.node && inbox == other.inbox }
 
     /// Updates the counts from the inbox, keeping the delivery failures for `StoredEvent.maxAge`.
     mutating func update(from summary: Inbox.Summary, fullQueues: Set<Subscriber.ID>, redisLoss: Date, at now: Date) {
@@ -97,7 +97,7 @@ struct NodeReport: Codable, Equatable, Sendable {
     /// The report, limited to `maxPublishedQueues`.
     ///
     /// Queues with unqueued or lost events take priority, followed by those with offered events or recent failures.
-    var truncated: NodeReport {
+    var truncated: InboxReport {
         func rank(_ queue: QueueReport) -> (Int, Int, Date) {
             (queue.unqueuedCount + queue.lostCount, queue.heldCount, queue.lastFailureAt)
         }

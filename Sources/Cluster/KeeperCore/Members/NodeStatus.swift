@@ -1,12 +1,12 @@
 /// A random, nonzero number that identifies one run of a node's process.
 package typealias Incarnation = UInt64
 
-/// A node's *status*: what it tells the other nodes about itself.
+/// What a node tells the other nodes about itself.
 ///
 /// It travels encrypted, in the node's heartbeat and in its responses to status requests.
 ///
 /// Keep the encoding compatible across versions. See "Change what is stored" in `docs/CONTRIBUTING.md`.
-package struct Member: Hashable, Codable, Sendable {
+package struct NodeStatus: Hashable, Codable, Sendable {
     private enum CodingKeys: String, CodingKey {
         case name, incarnation, address, callWindow, appsDigest, accountsDigest, appCount, inventoryDigest
         case registryDigest, secrets, hasProvisional, hasUnsavedKeyUses, tickedAt, handover, mayLead
@@ -94,7 +94,7 @@ package struct Member: Hashable, Codable, Sendable {
     /// When WeChat last gave this process a token or ticket, on the same clock and to ten seconds, or nil if it never has.
     package var fetchedAt: Instant?
 
-    /// Creates a member with only its identity.
+    /// Creates a status with only the node's identity.
     ///
     /// `Node` and the shell set the other properties.
     package init(name: NodeName, incarnation: Incarnation, address: String) {
@@ -104,7 +104,7 @@ package struct Member: Hashable, Codable, Sendable {
     }
 }
 
-extension Member {
+extension NodeStatus {
     /// Names the node that should lead after the term `epoch`.
     struct Handover: Hashable, Codable {
         var epoch: Epoch
@@ -117,14 +117,14 @@ extension Member {
 
 /// An entry in the store's list of nodes.
 package struct SeenMember: Hashable, Sendable {
-    package var member: Member
+    package var status: NodeStatus
     /// The time since its last tick.
     package var silence: Duration
     /// Whether `wxkeeper release` found that the process had ended without shutting down.
     package var hasCrashed: Bool
 
-    package init(_ member: Member, silence: Duration, hasCrashed: Bool = false) {
-        self.member = member
+    package init(_ status: NodeStatus, silence: Duration, hasCrashed: Bool = false) {
+        self.status = status
         self.silence = silence
         self.hasCrashed = hasCrashed
     }

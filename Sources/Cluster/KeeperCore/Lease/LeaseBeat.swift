@@ -3,10 +3,10 @@ package typealias Epoch = UInt64
 
 /// The part of the lease that keeps changing as long as its holder is alive.
 ///
-/// Only the holder advances it. A node's own heartbeat is something else: the `Member` that it sends in every `Tick`.
-package struct Heartbeat: Equatable, Sendable {
+/// Only the holder advances it.
+package struct LeaseBeat: Equatable, Sendable {
     /// What the store reports if it has no lease at all.
-    static let missing = Heartbeat(epoch: 0, beat: 0)
+    static let missing = LeaseBeat(epoch: 0, beat: 0)
 
     package var epoch: Epoch
     /// Counts the holder's ticks.

@@ -2,7 +2,7 @@ package import Basics
 package import FoundationEssentials
 
 /// The last time that a key was used from an address.
-package struct KeyUse: Hashable, Sendable {
+package struct ClientKeyUse: Hashable, Sendable {
     /// How many addresses are kept for each key.
     static let maxPerKey = 10
 
@@ -10,14 +10,14 @@ package struct KeyUse: Hashable, Sendable {
     package let at: Date
 
     /// Returns the latest use for each of the `maxPerKey` most recent addresses, newest first.
-    static func latest(of keyUses: [KeyUse]) -> [KeyUse] {
+    static func latest(of keyUses: [ClientKeyUse]) -> [ClientKeyUse] {
         var addresses: Set<IPAddress> = []
         let distinct = keyUses.sorted { $0.at > $1.at }.filter { addresses.insert($0.address).inserted }
         return Array(distinct.prefix(maxPerKey))
     }
 }
 
-extension KeyUse {
+extension ClientKeyUse {
     var fields: [String] { [address.description, String(at.unixMilliseconds)] }
 
     init?(fields: [String]) {

@@ -1,7 +1,7 @@
 package import Localization
 
 /// The response to `POST /operate/test-fetches`: whether one node could fetch its tokens while it led.
-package struct Turn: Decodable, Sendable {
+package struct FetchTestResult: Decodable, Sendable {
     struct Failure: Decodable {
         let appid: String
         let cause: String

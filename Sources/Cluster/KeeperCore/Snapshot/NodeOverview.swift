@@ -1,7 +1,7 @@
 /// The cluster as one node sees it, without any secrets.
-package struct NodeStatus: Equatable, Sendable {
+package struct NodeOverview: Equatable, Sendable {
     package var health: NodeHealth
-    package var me: Member
+    package var me: NodeStatus
     package var uptime: Duration
     /// Every token and ticket, sorted by id.
     package var credentials: [CredentialStatus]
