@@ -1,7 +1,23 @@
 // In this file, `since` is the time at which the first of the waiting callers made its request.
 extension CredentialKeeper {
-    /// Whether this node handles the request itself instead of forwarding it.
-    func handlesLocally(_ request: RefreshRequest, _ context: NodeContext) -> Bool {
+    /// What to do with the callers that wait for a request.
+    enum Decision {
+        case respond(RefreshResponse)
+        /// Wait for this node's next step, which `plan` derives from the callers' `Demand`.
+        case wait
+        case forwardToLeader
+    }
+
+    func decide(_ request: RefreshRequest, since: Instant, isForwarded: Bool, _ context: NodeContext) -> Decision {
+        if let response = response(to: request, since: since, isForwarded: isForwarded, context) {
+            return .respond(response)
+        }
+        if handlesLocally(request, context) { return .wait }
+        // A request that came from another node is never forwarded again.
+        return isForwarded ? .respond(.noLeader) : .forwardToLeader
+    }
+
+    private func handlesLocally(_ request: RefreshRequest, _ context: NodeContext) -> Bool {
         // A former leader finishes its call first. Otherwise its successor would repeat the same forced refresh.
         if activity.isFetching { return true }
         return request.reason == .forced ? context.situation.isLeader : duty(context).callsWeChat
@@ -17,7 +33,7 @@ extension CredentialKeeper {
         return !isKnown && !hasAskedWeChat
     }
 
-    /// The response for the waiting callers, or nil if they must keep waiting for our next step or for the leader.
+    /// The response for the waiting callers, or nil if there is none yet.
     func response(
         to request: RefreshRequest,
         since: Instant,

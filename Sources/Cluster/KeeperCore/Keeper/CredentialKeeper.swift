@@ -17,6 +17,7 @@
 struct CredentialKeeper {
     /// What callers and other nodes are waiting for.
     struct Demand {
+        /// Makes `planChecks` plan a probe.
         var hasReport = false
         var hasForcedRefresh = false
         /// Whether another node holds a credential that may be newer than ours.

@@ -18,7 +18,7 @@ struct Waiters {
 
     private struct RequestGroup {
         var request: RefreshRequest
-        /// A request that came from another node is never forwarded again.
+        /// Whether the request came from another node.
         var isForwarded: Bool
         var since: Instant
         /// Oldest first, and never empty.
@@ -77,14 +77,9 @@ struct Waiters {
             let request = groups[index].request
             let isForwarded = groups[index].isForwarded
             let since = groups[index].since
-            if let response = keeper.response(to: request, since: since, isForwarded: isForwarded, context) {
+            let decision = keeper.decide(request, since: since, isForwarded: isForwarded, context)
+            if case .respond(let response) = decision {
                 close(index, with: response, checkedAt: keeper.watch.cachedResult?.startedAt, &context)
-                continue
-            }
-
-            let respondsLocally = keeper.handlesLocally(request, context)
-            if isForwarded, !respondsLocally {
-                close(index, with: .noLeader, &context)
                 continue
             }
 
@@ -97,7 +92,7 @@ struct Waiters {
             if let pause = groups[index].pause, pause.end <= context.now {
                 groups[index].pause = nil
             }
-            if !respondsLocally {
+            if case .forwardToLeader = decision {
                 forward(index, through: keeper, &context)
             }
         }

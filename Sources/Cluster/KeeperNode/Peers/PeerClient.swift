@@ -9,7 +9,7 @@ import Storage
 
 /// Sends requests to the cluster's other nodes.
 ///
-/// `PeerRequest` describes how the messages are protected.
+/// They arrive at `PeerResponder.respond`, and `PeerRequest` describes how the messages are protected.
 struct PeerClient: Sendable {
     /// Allows one retry, because a node that rejects our timestamp replies with the time to use.
     private static let maxAttempts = 2
