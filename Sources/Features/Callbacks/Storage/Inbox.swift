@@ -41,53 +41,13 @@ final class Inbox: Sendable {
         var damagedAt: Date?
     }
 
-    /// How long receipts are kept.
-    ///
-    /// WeChat Shop (微信小店) retries a push for more than 3.5 hours, and we accept timestamps up to 4 hours old.
-    private static let receiptTTL = Duration.seconds(5 * 3600)
-    private static let paymentReceiptTTL = PaymentNotice.maxAge + .seconds(3600)
-    private static let receiptBytes = 128
-    /// The size of a row in bytes, excluding its message.
-    private static let rowOverhead = 256
     /// Exceeds the number of rows that one call to `add` can insert (100 pushes with 32 subscribers each).
-    private static let maxRemovals = 4000
+    static let maxRemovals = 4000
     private static let maxNotes = 100
-
-    /// Times are Unix milliseconds, and `due` is 0 for a new event.
-    private static let schema = """
-        CREATE TABLE identity AS SELECT lower(hex(randomblob(8))) AS id;
-
-        CREATE TABLE event (
-            position INTEGER PRIMARY KEY, queue TEXT NOT NULL, id TEXT NOT NULL, receivedAt INTEGER NOT NULL,
-            isOffered INTEGER NOT NULL, due INTEGER NOT NULL, text TEXT NOT NULL, UNIQUE (queue, id)
-        );
-        CREATE INDEX eventByDue ON event (isOffered, queue, due);
-        CREATE INDEX eventByAge ON event (queue, receivedAt);
-
-        CREATE TABLE queue (
-            name TEXT PRIMARY KEY, held INTEGER DEFAULT 0, offered INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
-            lost INTEGER DEFAULT 0, lostAt INTEGER
-        );
-        CREATE TRIGGER eventAdded AFTER INSERT ON event BEGIN
-            INSERT INTO queue (name) VALUES (new.queue) ON CONFLICT DO NOTHING;
-            UPDATE queue SET held = held + 1, offered = offered + new.isOffered,
-                bytes = bytes + length(new.text) + \(rowOverhead) WHERE name = new.queue;
-        END;
-        CREATE TRIGGER eventMoved AFTER UPDATE ON event WHEN new.isOffered != old.isOffered BEGIN
-            UPDATE queue SET offered = offered + new.isOffered - old.isOffered WHERE name = new.queue;
-        END;
-        CREATE TRIGGER eventRemoved AFTER DELETE ON event BEGIN
-            UPDATE queue SET held = held - 1, offered = offered - old.isOffered,
-                bytes = bytes - length(old.text) - \(rowOverhead) WHERE name = old.queue;
-        END;
-
-        CREATE TABLE receipt (position INTEGER PRIMARY KEY, name TEXT UNIQUE, expiry INTEGER);
-        CREATE TABLE note (position INTEGER PRIMARY KEY, text TEXT NOT NULL);
-        """
 
     /// The size limit.
     ///
-    /// When it is exceeded, the oldest events in the largest queue are dropped.
+    /// When it is exceeded, the oldest events in the largest queue are dropped. Receipts may take a quarter of it.
     let maxBytes: Int
     private let database: NodeDatabase
     private let lastTimetable = Mutex<Timetable?>(nil)
@@ -97,7 +57,12 @@ final class Inbox: Sendable {
     /// The file is opened or created by the first command.
     init(folder: String, maxBytes: Int) {
         self.maxBytes = maxBytes
-        database = NodeDatabase(name: "inbox.sqlite", in: folder, migrations: [Self.schema], salvage: Self.salvage)
+        database = NodeDatabase(
+            name: "inbox.sqlite",
+            in: folder,
+            migrations: [InboxSchema.tables],
+            salvage: InboxSalvage.copyEvents
+        )
     }
 
     var exists: Bool { database.exists }
@@ -131,10 +96,10 @@ final class Inbox: Sendable {
     /// inserted.
     func add(_ arrivals: [(arrival: Arrival, isOffered: Bool)]) async throws(StoreError) -> [Addition] {
         try await write(.durableAddition) { db in
-            try Self.checkCounts(in: db)
+            try InboxSchema.checkCounts(in: db)
             let additions = try arrivals.map { try Self.add($0.arrival, isOffered: $0.isOffered, to: db) }
             try db.run("DELETE FROM note WHERE position <= (SELECT max(position) FROM note) - ?", Self.maxNotes)
-            try self.dropOldReceipts(in: db)
+            try InboxReceipts.dropOld(in: db, maxBytes: self.maxBytes / 4, at: Self.now)
             try self.shrink(db)
             return additions
         }
@@ -151,21 +116,21 @@ final class Inbox: Sendable {
     }
 
     private static func add(_ arrival: Arrival, isOffered: Bool, to db: Database) throws -> Addition {
-        if let signature = arrival.signature, try !hasReceipt(signature.withBody, in: db) {
-            if try hasReceipt(signature.alone, in: db) { return .reusedSignature }
-            try addReceipt(signature.withBody, to: db)
-            try addReceipt(signature.alone, to: db)
+        if let signature = arrival.signature, try !InboxReceipts.contains(signature.withBody, in: db, at: now) {
+            if try InboxReceipts.contains(signature.alone, in: db, at: now) { return .reusedSignature }
+            try InboxReceipts.add(signature.withBody, to: db, at: now)
+            try InboxReceipts.add(signature.alone, to: db, at: now)
         }
 
         var added: [StoredEvent] = []
-        for event in arrival.events where try !hasReceipt(event.key.receiptName, in: db) {
+        for event in arrival.events where try !InboxReceipts.contains(event.key.receiptName, in: db, at: now) {
             var due = 0
             if isOffered {
                 due = time(in: .seconds(1))
             } else if event.subscriber == arrival.replier {
                 due = time(in: Claim.nodeDuration)
             }
-            try insert(event, isOffered: isOffered, due: due, into: db)
+            try InboxSchema.insert(event, isOffered: isOffered, due: due, into: db)
             if db.changesCount > 0 {
                 added.append(event)
             }
@@ -176,90 +141,6 @@ final class Inbox: Sendable {
             try db.run("INSERT INTO note (text) VALUES (?)", arrival.note)
         }
         return .added(added)
-    }
-
-    private static func insert(_ event: StoredEvent, isOffered: Bool, due: Int, into db: Database) throws {
-        try db.run(
-            """
-            INSERT INTO event (queue, id, receivedAt, isOffered, due, text) VALUES (?, ?, ?, ?, ?, ?)
-            ON CONFLICT DO NOTHING
-            """,
-            event.subscriber.queueName,
-            event.id,
-            event.receivedAt.unixMilliseconds,
-            isOffered,
-            due,
-            event.encryptedMessage
-        )
-    }
-
-    /// Throws a corruption error if a count is impossible, so that the events are salvaged and counted again.
-    ///
-    /// SQLite does not notice such damage. Call this before relying on a count, which could otherwise overflow, or make
-    /// `shrink` drop every event.
-    private static func checkCounts(in db: Database) throws {
-        let fileBytes = try db.number("PRAGMA page_count") * db.number("PRAGMA page_size")
-        // Unlike `NOT`, `IS NOT TRUE` also catches NULL.
-        let impossibleQueues = """
-            SELECT count(*) FROM queue WHERE (
-                held BETWEEN 0 AND ? AND offered BETWEEN 0 AND held
-                AND bytes - held * \(rowOverhead) BETWEEN 0 AND ?
-                AND lost BETWEEN 0 AND \(QueueReport.maxCount)
-                AND (held > 0) = EXISTS (SELECT 1 FROM event WHERE queue = name)
-            ) IS NOT TRUE
-            """
-        guard try db.number(impossibleQueues, fileBytes, fileBytes) == 0 else {
-            throw DatabaseError(resultCode: .SQLITE_CORRUPT)
-        }
-
-        let limits = [
-            (table: "event", column: "isOffered", max: 1),
-            (table: "event", column: "position", max: QueueReport.maxCount),
-            (table: "receipt", column: "position", max: QueueReport.maxCount),
-            (table: "note", column: "position", max: QueueReport.maxCount),
-        ]
-        for limit in limits {
-            let lowest = try db.number("SELECT min(\(limit.column)) FROM \(limit.table)")
-            let highest = try db.number("SELECT max(\(limit.column)) FROM \(limit.table)")
-            // SQLite reads these from the first and the last row, so damage can put them in the wrong order.
-            guard 0 <= lowest, lowest <= highest, highest <= limit.max else {
-                throw DatabaseError(resultCode: .SQLITE_CORRUPT)
-            }
-        }
-    }
-
-    /// Copies every readable event from a damaged database.
-    @Sendable private static func salvage(from old: Database, into new: Database) throws {
-        for position in readablePositions(in: old).sorted() {
-            guard let event = try? event(at: position, in: old) else { continue }
-            if try !hasReceipt(event.key.receiptName, in: new) {
-                try insert(event, isOffered: false, due: 0, into: new)
-            }
-        }
-    }
-
-    /// A scan ends at the first damaged page, so this scans the table and each of its indexes, from both ends.
-    private static func readablePositions(in db: Database) -> Set<Int> {
-        // These are the columns of the schema's indexes, so that SQLite uses each of them.
-        let sortKeys = [["position"], ["queue", "id"], ["queue", "receivedAt"], ["isOffered", "queue", "due"]]
-        var positions: Set<Int> = []
-        for columns in sortKeys {
-            for direction in ["ASC", "DESC"] {
-                let order = columns.map { "\($0) \(direction)" }.joined(separator: ", ")
-                let cursor = try? Int.fetchCursor(db, sql: "SELECT position FROM event ORDER BY \(order)")
-                while let position = try? cursor?.next() {
-                    positions.insert(position)
-                }
-            }
-        }
-        return positions
-    }
-
-    private static func event(at position: Int, in db: Database) throws -> StoredEvent? {
-        let select = try db.cachedStatement(sql: "SELECT * FROM event WHERE position = ?")
-        guard let row = try Row.fetchOne(select, arguments: [position]) else { return nil }
-        guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { return nil }
-        return try StoredEvent(row, of: subscriber)
     }
 
     // MARK: Delivering
@@ -369,7 +250,7 @@ final class Inbox: Sendable {
         case .settle(.delivered(let key)):
             try db.run("DELETE FROM event \(row)", key.subscriber.queueName, key.id)
             if db.changesCount > 0 {
-                try addReceipt(key.receiptName, to: db)
+                try InboxReceipts.add(key.receiptName, to: db, at: now)
             }
         case .settle(.postponed(let key, let delay)):
             let sql = "UPDATE event SET due = ? \(row) AND NOT isOffered"
@@ -398,7 +279,7 @@ final class Inbox: Sendable {
     func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> Int {
         let queue = subscriber.queueName
         let (heldCount, unqueuedCount) = try await database.read { db in
-            try Self.checkCounts(in: db)
+            try InboxSchema.checkCounts(in: db)
             let heldCount = try db.number("SELECT held FROM queue WHERE name = ?", queue)
             return (heldCount, try db.number("SELECT held - offered FROM queue WHERE name = ?", queue))
         }
@@ -452,7 +333,7 @@ final class Inbox: Sendable {
     /// Drops up to a few thousand events that have expired by `now`, and counts them as lost.
     func expire(at now: Date) async throws(StoreError) {
         try await write(.removal) { db in
-            try Self.checkCounts(in: db)
+            try InboxSchema.checkCounts(in: db)
             let cutoff = (now - StoredEvent.maxAge.inSeconds).unixMilliseconds
             let roomCutoff = (now - WaitingRoom.maxAge.inSeconds).unixMilliseconds
             let affectedQueues = """
@@ -482,7 +363,7 @@ final class Inbox: Sendable {
 
     func summary() async throws(StoreError) -> Summary {
         try await database.read { db in
-            try Self.checkCounts(in: db)
+            try InboxSchema.checkCounts(in: db)
             var summary = Summary(id: try String.fetchOne(db, sql: "SELECT id FROM identity"))
             summary.bytes = try Self.byteCount(of: db)
             summary.damagedAt = self.database.damagedAt
@@ -507,34 +388,10 @@ final class Inbox: Sendable {
         try db.run(sql, now, queue, time(in: delay))
     }
 
-    // MARK: Receipts and the size limit
-
-    private static func hasReceipt(_ name: String, in db: Database) throws -> Bool {
-        try db.number("SELECT expiry FROM receipt WHERE name = ?", name) > now
-    }
-
-    private static func addReceipt(_ name: String, to db: Database) throws {
-        let ttl = name.hasSuffix(StoredEvent.paymentSuffix) ? paymentReceiptTTL : receiptTTL
-        try db.run("REPLACE INTO receipt (name, expiry) VALUES (?, ?)", name, time(in: ttl))
-    }
-
-    /// Drops expired receipts, in the order in which they were added.
-    ///
-    /// If receipts take up more than a quarter of the size limit, the oldest are dropped early.
-    private func dropOldReceipts(in db: Database) throws {
-        let maxCount = maxBytes / 4 / Self.receiptBytes
-        try db.run("DELETE FROM receipt WHERE position <= (SELECT max(position) FROM receipt) - ?", maxCount)
-        if try db.number("SELECT expiry FROM receipt ORDER BY position LIMIT 1") <= Self.now {
-            let sql = "DELETE FROM receipt WHERE position < (SELECT min(position) FROM receipt) + ? AND expiry <= ?"
-            try db.run(sql, Self.maxRemovals, Self.now)
-        }
-    }
+    // MARK: The size limit
 
     private static func byteCount(of db: Database) throws -> Int {
-        // Receipts are deleted in insertion order, so we can count them from their positions without a scan.
-        let receiptCount = try db.number(
-            "SELECT (SELECT max(position) FROM receipt) - (SELECT min(position) FROM receipt) + 1"
-        )
+        let receiptCount = try InboxReceipts.count(in: db)
         let eventBytes = try db.number("SELECT sum(bytes) FROM queue")
 
         // `checkCounts` is not enough, because a deletion can make a damaged row the first or the last.
@@ -542,7 +399,7 @@ final class Inbox: Sendable {
         guard possible.contains(receiptCount), possible.contains(eventBytes) else {
             throw DatabaseError(resultCode: .SQLITE_CORRUPT)
         }
-        return eventBytes + receiptCount * receiptBytes
+        return eventBytes + receiptCount * InboxReceipts.bytesEach
     }
 
     private func shrink(_ db: Database) throws {
@@ -582,21 +439,6 @@ final class Inbox: Sendable {
     }
 }
 
-extension StoredEvent {
-    fileprivate init(_ row: Row, of subscriber: Subscriber.ID) throws {
-        self.init(
-            subscriber: subscriber,
-            id: try row.decode(forColumn: "id"),
-            receivedAt: Date(unixMilliseconds: try row.decode(forColumn: "receivedAt")),
-            encryptedMessage: try row.decode(forColumn: "text")
-        )
-    }
-}
-
-extension StoredEvent.Key {
-    fileprivate var receiptName: String { "\(subscriber.queueName) \(id)" }
-}
-
 extension QueueReport {
     fileprivate init(_ row: Row) throws {
         self.init()
@@ -605,17 +447,5 @@ extension QueueReport {
         oldest = try row.decode(Int?.self, forColumn: "oldest").map(Date.init(unixMilliseconds:))
         lostCount = try row.decode(forColumn: "lost")
         lastLostAt = try row.decode(Int?.self, forColumn: "lostAt").map(Date.init(unixMilliseconds:))
-    }
-}
-
-// Helpers that cache prepared statements, since the same few run for every event.
-extension Database {
-    fileprivate func run(_ sql: String, _ arguments: any DatabaseValueConvertible...) throws {
-        try cachedStatement(sql: sql).execute(arguments: StatementArguments(arguments))
-    }
-
-    /// Fetches an integer, or returns zero if there is no row or the value is null.
-    fileprivate func number(_ sql: String, _ arguments: any DatabaseValueConvertible...) throws -> Int {
-        try Int.fetchOne(cachedStatement(sql: sql), arguments: StatementArguments(arguments)) ?? 0
     }
 }
