@@ -17,16 +17,15 @@
 #   standard     The first six.
 #   all          All but costs.
 #
-# The first three run together: stores and storm mostly wait, and computing uses the CPU that they leave. The others
-# run one at a time, because they would starve each other.
+# stores and storm mostly wait, so they run together. The others run one at a time, because they would starve each other.
 # WXKEEPER_TEST_WIDTH sets how many tests of a group run at once. The default depends on the cores, and is 5 for two.
 # WXKEEPER_BUILD names the build folder, if it is not .build.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 
 # The matrix in .github/workflows/test.yml has a job for each of these.
-concurrent_groups=(computing stores storm)
-standard_groups=("${concurrent_groups[@]}" modules cluster callbacks)
+concurrent_groups=(stores storm)
+standard_groups=(computing "${concurrent_groups[@]}" modules cluster callbacks)
 all_groups=("${standard_groups[@]}" sdks lint)
 
 # These match test ids, which look like Module.Suite/`name`().
@@ -53,7 +52,7 @@ export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=${WXKEEPER_TEST_WIDTH:-$de
 
 run_group() {
     case $1 in
-    computing) niceness=19 run_tests --filter "$computing" ;;
+    computing) run_tests --filter "$computing" ;;
     stores) run_tests --filter "$stores" --skip "$costs" ;;
     modules) run_tests --skip "$computing" --skip "$stores" --skip "$cluster" --skip "$sdks" --skip "$costs" ;;
     cluster) run_tests --filter "$cluster" --skip "$callbacks" --skip "$storm" --skip "$costs" ;;
@@ -79,7 +78,7 @@ run_tests() {
     if [[ -v WXKEEPER_LONG ]]; then
         limit=2h
     fi
-    timeout --foreground --signal=KILL "$limit" nice -n "${niceness:-0}" stdbuf --output=L \
+    timeout --foreground --signal=KILL "$limit" stdbuf --output=L \
         "$build/debug/wxkeeperPackageTests.xctest" --testing-library swift-testing "$@"
 }
 
