@@ -17,7 +17,7 @@
 #   standard     The first six.
 #   all          All but costs.
 #
-# stores and storm mostly wait, so they run together. The others run one at a time, because they would starve each other.
+# stores and storm mostly wait, so they run together. The others would starve each other, and run one at a time.
 # WXKEEPER_TEST_WIDTH sets how many tests of a group run at once. The default depends on the cores, and is 5 for two.
 # WXKEEPER_BUILD names the build folder, if it is not .build.
 set -uo pipefail

@@ -151,9 +151,13 @@ package final class EventBroker: Sendable {
     }
 
     private func deliveryContext() -> DeliveryScheduler.Context {
-        let duty = duty
-        let needsRedis = store.shared != nil && (!duty.isEmpty || pullQueues.hasWaitingFetches)
-        return DeliveryScheduler.Context(directory: directory.value, duty: duty, needsRedis: needsRedis, now: .now)
+        DeliveryScheduler.Context(
+            directory: directory.value,
+            duty: duty,
+            hasRedis: store.shared != nil,
+            hasWaitingFetches: pullQueues.hasWaitingFetches,
+            now: .now
+        )
     }
 
     private var duty: DeliveryDuty {

@@ -151,20 +151,84 @@ private func makeWorld(seed: UInt64 = 0, subscribers count: Int = 1, maxRequests
         #expect(world.arrival(of: [0], at: latecomer) < 23)
     }
 
-    @Test func `an operator's retry reaches a subscriber before its next probe`() throws {
+    @Test func `retries that hang leave room for a new event`() throws {
         let world = try makeWorld()
         let id = world.subscribers[0]
+        world.programs[id]?.failures = Dictionary(uniqueKeysWithValues: (0..<30).map { ($0, .timedOut) })
+        world.programs[id]?.downtime = 0..<10
+        world.programs[id]?.failureWhileDown = .status(502)
+        world.push(0..<30, to: id, at: 1)
+
+        world.push([30], to: id, at: 40)
+        world.run(until: 42)
+
+        #expect(world.arrival(of: [30], at: id) < 41)
+    }
+
+    @Test func `a subscriber that fails in two ways still gets few requests`() throws {
+        let world = try makeWorld()
+        let id = world.subscribers[0]
+        let failures = (0..<100).map { ($0, DeliveryFailure.status($0.isMultiple(of: 2) ? 500 : 502)) }
+        world.programs[id]?.failures = Dictionary(uniqueKeysWithValues: failures)
+        world.push(0..<100, to: id, at: 1)
+
+        world.run(until: 160)
+
+        #expect((1...200).contains(world.attempts.count { $0.start >= 60 }))
+    }
+
+    enum Remedy: CaseIterable {
+        case retryHere
+        case retryOnAnotherNode
+        case newURL
+    }
+
+    @Test(arguments: Remedy.allCases)
+    func `an operator need not wait for the next probe`(remedy: Remedy) throws {
+        let world = try makeWorld()
+        let id = world.subscribers[0]
+        world.hasRedis = true
         world.programs[id]?.downtime = 0..<1000
-        world.push(0..<5, to: id, at: 1)
+        world.push(0..<10, to: id, at: 1)
         world.run(until: 200)
-        // The next probe is due 25 seconds after the last, so this is in the middle of a wait.
+        // Probes are 25 seconds apart, so this is in the middle of a wait.
         world.run(until: try #require(world.attempts.last).end + 35)
         world.programs[id]?.downtime = 0..<0
 
-        world.post(.retryRequested(id))
-        world.run(until: world.now + 1)
+        switch remedy {
+        case .retryHere: world.post(.retryRequested(id))
+        case .retryOnAnotherNode: world.lastRetry += 1
+        case .newURL: world.directory = try Directory(subscribers: "{ id: s0, url: 'http://127.0.0.1:2/' }")
+        }
+        world.run(until: world.now + 3)
 
         #expect(!world.deliveries(to: id).isEmpty)
+    }
+
+    @Test func `a follower delivers from its disk, and from Redis only where the leader cannot`() throws {
+        let world = try makeWorld(subscribers: 2)
+        let (ours, theirs) = (world.subscribers[0], world.subscribers[1])
+        let (follower, leader) = (NodeName("a"), NodeName("b"))
+        world.hasRedis = true
+        world.duty = DeliveryDuty(node: follower, leader: leader, candidates: [follower: [], leader: [ours]])
+        world.push(0..<20, to: ours, at: 1)
+        world.push(0..<20, to: theirs, at: 1)
+
+        world.run(until: 10)
+
+        #expect(world.deliveries(to: ours).count == 20)
+        #expect(world.backlog(of: theirs, in: .disk).isEmpty)
+        #expect(!world.backlog(of: theirs, in: .redis).isEmpty)
+    }
+
+    @Test func `a node leaves a subscriber that it does not know to the others`() throws {
+        let world = try makeWorld()
+        world.push([0], to: crm, at: 1)
+
+        world.run(until: 3)
+
+        #expect(world.attempts.isEmpty)
+        #expect(world.undeliverable == [crm])
     }
 
     @Test func `nothing is sent once the node is stopping`() throws {

@@ -15,6 +15,8 @@ final class DeliveryWorld {
         /// The events that always get `rejection`.
         var rejected: Set<Int> = []
         var rejection = DeliveryFailure.status(500)
+        /// The events that always fail in their own way, after a minute if it is a timeout.
+        var failures: [Int: DeliveryFailure] = [:]
         /// The events that crash the worker, which then fails every request for `restartTime`.
         var fatal: Set<Int> = []
         var restartTime = 0.0
@@ -48,17 +50,21 @@ final class DeliveryWorld {
     var storeFailureRate = 0.0
     /// Whether some events are in Redis.
     var hasRedis = false
+    var directory: Directory
+    var duty = DeliveryDuty(node: NodeName("a"), leader: nil, candidates: [NodeName("a"): []])
+    /// See `SharedQueue.poll`.
+    var lastRetry = 0
     var random: SplitMix64
 
     private(set) var now = 0.0
     /// In the order in which they ended.
     private(set) var attempts: [Attempt] = []
+    private(set) var undeliverable: Set<Subscriber.ID> = []
     private(set) var pollCount = 0
     private(set) var maxInFlight = 0
     private(set) var maxInFlightPerSubscriber = 0
 
     private let start = Date(timeIntervalSince1970: 1_800_000_000)
-    private let directory: Directory
     private var scheduler: DeliveryScheduler
     private var queues: [Subscriber.ID: [Row]] = [:]
     private var inFlightCounts: [Subscriber.ID: Int] = [:]
@@ -85,6 +91,11 @@ final class DeliveryWorld {
         }
     }
 
+    /// Returns the events in a source that have not been delivered.
+    func backlog(of id: Subscriber.ID, in source: Lane.Source) -> [StoredEvent] {
+        queues[id, default: []].filter { $0.source == source }.map(\.event)
+    }
+
     func run(until end: Double) {
         while let next = agenda.last, next.time <= end {
             agenda.removeLast()
@@ -95,12 +106,11 @@ final class DeliveryWorld {
     }
 
     func post(_ input: DeliveryScheduler.Input) {
-        let node = NodeName("a")
-        let duty = DeliveryDuty(node: node, leader: node, candidates: [node: []])
         let context = DeliveryScheduler.Context(
             directory: directory,
             duty: duty,
-            needsRedis: hasRedis,
+            hasRedis: hasRedis,
+            hasWaitingFetches: false,
             now: start + now
         )
         for action in scheduler.handle(input, in: context) {
@@ -135,7 +145,7 @@ final class DeliveryWorld {
         case .poll(let source):
             pollCount += 1
             let due = isStoreFailing() ? DueQueues() : dueQueues(in: source)
-            afterLatency { $0.post(.polled(source, due, lastRetry: nil)) }
+            afterLatency { $0.post(.polled(source, due, lastRetry: source == .redis ? $0.lastRetry : nil)) }
         case .claim(let claim, let id, let source):
             let events = isStoreFailing() ? [] : take(claim, from: id, in: source)
             afterLatency { $0.post(.claimed(events, for: id)) }
@@ -143,8 +153,8 @@ final class DeliveryWorld {
             send(event)
         case .settle(let settlement):
             afterLatency { $0.settle(settlement) }
-        case .handOver:
-            break
+        case .reportUndeliverable(let id):
+            undeliverable.insert(id)
         }
     }
 
@@ -224,6 +234,8 @@ final class DeliveryWorld {
             finish(after: program.failureWhileDown == .timedOut ? 60 : 0.002) { _ in program.failureWhileDown }
         } else if now < program.lastCrash + program.restartTime {
             finish(after: 0.002) { _ in program.hasProxy ? .status(502) : .noConnection }
+        } else if let failure = program.failures[number] {
+            finish(after: failure == .timedOut ? 60 : 0.002) { _ in failure }
         } else if program.fatal.contains(number) {
             finish(after: program.responseTime.lowerBound / 2) { world in
                 world.programs[id]?.lastCrash = world.now

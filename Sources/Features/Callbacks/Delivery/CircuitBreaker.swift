@@ -1,7 +1,7 @@
 import Basics
 import FoundationEssentials
 
-/// Holds back the events of a subscriber that is down, and probes it with one event at a time.
+/// Holds back the events of a subscriber that is down, and probes it with single events.
 ///
 /// It does no I/O and never reads the clock.
 ///
@@ -42,8 +42,11 @@ struct CircuitBreaker {
     private static let minProbeInterval = Duration.milliseconds(450)
     /// The pace that all rejecting subscribers share, so that hundreds of them cost little more than a few.
     private static let sharedProbeInterval = Duration.milliseconds(50)
+    /// Probes that hang must leave room in the `SendWindow` for new events.
+    private static let maxInFlightForPace = 3
 
     private var lastSignOfLife = Date.distantPast
+    private var lastErrorFromProgram = Date.distantPast
     private var outage: Outage?
 
     /// Whether the last attempt could not connect.
@@ -54,14 +57,17 @@ struct CircuitBreaker {
         currentOutage(at: now)?.isUnreachable == false
     }
 
-    /// - Parameter rejectingCount: How many rejecting subscribers this node is probing.
-    func allowance(at now: Date, rejectingCount: Int = 1) -> Allowance {
+    /// Returns the events that may be attempted now.
+    ///
+    /// `rejectingCount` is how many rejecting subscribers this node is probing.
+    func allowance(at now: Date, inFlightCount: Int = 0, rejectingCount: Int = 1) -> Allowance {
         guard let outage = currentOutage(at: now) else { return .all }
         let hasBackedOff = outage.hasBackedOff(since: outage.lastProbe, at: now)
         if outage.isUnreachable { return hasBackedOff ? .probe(.retries) : .nothing }
 
         let interval = max(Self.minProbeInterval, Self.sharedProbeInterval * rejectingCount)
-        guard hasBackedOff || now.hasPassed(interval, since: outage.lastProbe) else { return .newEvents }
+        let keepsPace = inFlightCount < Self.maxInFlightForPace && now.hasPassed(interval, since: outage.lastProbe)
+        guard keepsPace || hasBackedOff else { return .newEvents }
 
         let wasLastProbeNewest = outage.lastProbeOfNewest == outage.lastProbe
         let isNewestDue = !wasLastProbeNewest && outage.hasBackedOff(since: outage.lastProbeOfNewest, at: now)
@@ -82,9 +88,13 @@ struct CircuitBreaker {
             outage = nil
             return
         }
-        // The program is back, even though it does not want this event.
-        if failure.isFromProgram, outage?.lastFailure.isFromProgram == false {
-            lastSignOfLife = now
+        if failure.isFromProgram {
+            // A program that responds after a silence is back, even though it does not want this event.
+            let wasSilent = outage?.lastFailure.isFromProgram == false
+            if wasSilent, now.hasPassed(Self.gracePeriod, since: lastErrorFromProgram) {
+                lastSignOfLife = now
+            }
+            lastErrorFromProgram = now
         }
         if outage?.isUnreachable == failure.isBeforeRequest {
             outage?.lastFailure = failure

@@ -41,15 +41,16 @@ struct DeliveryScheduler {
         case settle(Settlement)
         /// Tell the other nodes that this one cannot deliver. Their configuration may have the subscriber, or allow
         /// its address.
-        case handOver(Subscriber.ID)
+        case reportUndeliverable(Subscriber.ID)
     }
 
     /// What the rest of the node knows at the time of an input.
     struct Context {
         var directory: Directory
         var duty: DeliveryDuty
-        /// False on a single node, and while this node neither delivers from Redis nor has a pull request waiting.
-        var needsRedis: Bool
+        var hasRedis: Bool
+        /// Whether a pull subscriber's request is waiting for events.
+        var hasWaitingFetches: Bool
         var now: Date
     }
 
@@ -71,6 +72,7 @@ struct DeliveryScheduler {
     /// The periods of the `wake` actions that are still running.
     private var pendingWakes: Set<Duration> = []
     private var lastActivity = Date.distantPast
+    /// Redis's mark of the last retry that an operator requested.
     private var lastRetry = 0
     /// How many subscribers accept connections but no events, and had due events at the last look.
     private var rejectingCount = 0
@@ -140,10 +142,11 @@ struct DeliveryScheduler {
     }
 
     private mutating func poll(in context: Context) -> [Action] {
-        if !context.needsRedis {
+        let needsRedis = context.hasRedis && (context.hasWaitingFetches || !context.duty.isEmpty)
+        if !needsRedis {
             due[.redis] = nil
         }
-        let sources: [Lane.Source] = context.needsRedis ? [.disk, .redis] : [.disk]
+        let sources: [Lane.Source] = needsRedis ? [.disk, .redis] : [.disk]
         return sources.filter { pendingPolls.insert($0).inserted }.map(Action.poll)
     }
 
@@ -206,14 +209,25 @@ struct DeliveryScheduler {
 
     /// Advances every lane that has work, beginning with the one that has waited longest.
     private mutating func advanceAll(in context: Context) -> [Action] {
-        let active = lanes.filter { id, lane in !lane.isIdle || due.values.contains { $0.all.contains(id) } }
-        rejectingCount = active.values.count { $0.breaker.isRejecting(at: context.now) }
+        var ready: [(id: Subscriber.ID, since: Date, name: String)] = []
+        var rejectingCount = 0
+        // A thousand subscribers may be unreachable, so rule those out before looking anything up.
+        for (id, lane) in lanes where !lane.isIdle || lane.breaker.allowance(at: context.now) != .nothing {
+            guard !lane.isIdle || hasDueEvents(for: id, in: .disk) || hasDueEvents(for: id, in: .redis) else {
+                continue
+            }
+            if lane.breaker.isRejecting(at: context.now) {
+                rejectingCount += 1
+            }
+            if !lane.isIdle || nextClaim(for: id, lane: lane, in: context) != nil {
+                ready.append((id, lane.lastClaim, id.queueName))
+            }
+        }
+        self.rejectingCount = rejectingCount
 
-        let ready = active.filter { id, lane in !lane.isIdle || nextClaim(for: id, lane: lane, in: context) != nil }
         // Ties go by name, so that a simulation can be replayed.
-        let order = ready.map { (id: $0.key, since: $0.value.lastClaim, name: $0.key.queueName) }
-            .sorted { ($0.since, $0.name) < ($1.since, $1.name) }
-        return order.flatMap { advance($0.id, in: context) }
+        ready.sort { ($0.since, $0.name) < ($1.since, $1.name) }
+        return ready.flatMap { advance($0.id, in: context) }
     }
 
     /// Offers the free slots to the lanes that had to go without.
@@ -236,7 +250,7 @@ struct DeliveryScheduler {
         }
 
         guard var request = nextClaim(for: id, lane: lane, in: context) else { return actions }
-        guard canDeliver(to: id) else { return isPulled(id) ? actions : actions + [.handOver(id)] }
+        guard canDeliver(to: id) else { return isPulled(id) ? actions : actions + [.reportUndeliverable(id)] }
         request.claim.limit = slots.take(request.claim.limit, for: id, isHanging: lane.isHanging)
         guard request.claim.limit > 0 else { return actions }
 
@@ -246,7 +260,7 @@ struct DeliveryScheduler {
 
     /// Returns the claim that the lane would make now, if a source has events that its breaker allows.
     private func nextClaim(for id: Subscriber.ID, lane: Lane, in context: Context) -> Lane.ClaimRequest? {
-        let allowance = lane.breaker.allowance(at: context.now, rejectingCount: rejectingCount)
+        let allowance = lane.allowance(at: context.now, rejectingCount: rejectingCount)
         let claim = lane.nextClaim(at: context.now).restricted(to: allowance)
         guard claim.limit > 0 else { return nil }
 

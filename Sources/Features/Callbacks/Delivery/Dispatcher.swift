@@ -75,7 +75,7 @@ final class Dispatcher: Sendable {
             group.addTask { self.post(.sent(event, failure: await self.deliver(event))) }
         case .settle(let settlement):
             group.addTask { await self.store.settle(settlement) }
-        case .handOver(let id):
+        case .reportUndeliverable(let id):
             report.setReachable(false, id)
         }
     }

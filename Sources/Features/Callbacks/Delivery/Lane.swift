@@ -50,6 +50,11 @@ struct Lane {
         breaker.isUnreachable ? [.redis, .disk] : Self.priorities[priority].sources
     }
 
+    /// See `CircuitBreaker.allowance`.
+    func allowance(at now: Date, rejectingCount: Int) -> CircuitBreaker.Allowance {
+        breaker.allowance(at: now, inFlightCount: window.inFlightCount, rejectingCount: rejectingCount)
+    }
+
     /// Returns the claim that would fill the window, with a limit of zero if the lane should wait.
     func nextClaim(at now: Date) -> Claim {
         let isBackingOff = failureCount >= Self.maxFailuresPerSecond && now.unixSeconds == failureSecond

@@ -14,12 +14,13 @@ struct RetrySpreader {
     private static let maxGap = Duration.seconds(5)
 
     private var lastFailure = Date.distantPast
+    /// Zero for the first failure in a row, while the following ones cycle through the other positions.
     private var position = 0
 
     /// Records a failed attempt, and returns the delay before the event's next one.
     mutating func delay(for event: StoredEvent, at now: Date) -> Duration {
         let isFirst = now.hasPassed(Self.maxGap, since: lastFailure)
-        position = isFirst ? 0 : (position + 1) % Self.positionCount
+        position = isFirst ? 0 : position % Self.positionCount + 1
         lastFailure = now
 
         let backoff = StoredEvent.backoff(since: event.receivedAt, now: now)

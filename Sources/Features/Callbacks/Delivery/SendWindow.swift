@@ -42,6 +42,8 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
     /// Whether every event has been sent and has finished.
     var isEmpty: Bool { unsent.isEmpty && sentAt.isEmpty }
 
+    var inFlightCount: Int { sentAt.count }
+
     /// The number of free slots, or zero if events are still queued.
     package var availableSlots: Int { unsent.isEmpty ? size - sentAt.count : 0 }
 
