@@ -126,10 +126,10 @@ final class LiveDrill: Sendable {
     private func giveTurn(to node: String) async {
         do {
             try await handOver(to: node)
-            let turn: FetchTestResult = try await remote.body(
+            let result: FetchTestResult = try await remote.body(
                 of: remote.post("/operate/test-fetches", body: ["node": node])
             )
-            record { $0.add(turn, at: now) }
+            record { $0.add(result, at: now) }
         } catch {
             let reason = CommandError(describing: error)?.message ?? "\(error)"
             record { $0.errors.append(DrillPhrase.turnFailed(of: node, reason)) }
@@ -138,8 +138,10 @@ final class LiveDrill: Sendable {
     }
 
     private func leaveLeaseWithWorkingNode() async {
-        let turns = recording.withLock { $0.turns }
-        guard let working = turns.last(where: \.hasPassed), working.node != target.status.turnOrder.last else { return }
+        let results = recording.withLock { $0.fetchTests }
+        guard let working = results.last(where: \.hasPassed), working.node != target.status.turnOrder.last else {
+            return
+        }
         try? await handOver(to: working.node)
     }
 

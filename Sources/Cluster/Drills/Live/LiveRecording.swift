@@ -17,7 +17,7 @@ package struct LiveRecording: Sendable {
     package var stepDownGap: Duration?
     /// Why the drill was cut short, or a node's turn did not take place.
     package var errors: [Localized] = []
-    package private(set) var turns: [FetchTestResult] = []
+    package private(set) var fetchTests: [FetchTestResult] = []
 
     let initialStatus: ClusterStatus
     private(set) var lease = LeaseTracker()
@@ -63,9 +63,9 @@ package struct LiveRecording: Sendable {
         }
     }
 
-    package mutating func add(_ turn: FetchTestResult, at time: Duration) {
-        turns.append(turn)
-        note(turn.note, at: time)
+    package mutating func add(_ result: FetchTestResult, at time: Duration) {
+        fetchTests.append(result)
+        note(result.note, at: time)
     }
 
     /// Notes takeovers, and nodes that lose or regain Redis.

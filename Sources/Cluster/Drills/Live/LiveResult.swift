@@ -64,7 +64,7 @@ package struct LiveResult: Sendable {
         lines += recording.notes.map { $0.line(in: language) }
         lines += ["", table.heading, table.row(name, figures: figures, violations: violations), ""]
         lines += warnings.map { Localized(en: "Warning: \($0)", zh: "注意：\($0)").text(in: language) }
-        if hasPassed, recording.turns.isEmpty, recording.initialStatus.redis != .notConfigured {
+        if hasPassed, recording.fetchTests.isEmpty, recording.initialStatus.redis != .notConfigured {
             lines.append(Self.weChatNotTested.text(in: language))
         }
         lines.append(verdict.text(in: language))
@@ -119,8 +119,8 @@ package struct LiveResult: Sendable {
     }
 
     private var violations: [Localized] {
-        let difference = recording.turns.isEmpty ? nil : recording.initialStatus.differenceViolation
-        let turnViolations = recording.turns.flatMap(\.violations) + recording.errors
+        let difference = recording.fetchTests.isEmpty ? nil : recording.initialStatus.differenceViolation
+        let turnViolations = recording.fetchTests.flatMap(\.violations) + recording.errors
         return recording.reads.violations + rotationViolations + turnViolations
             + [difference, finalViolation].compactMap(\.self)
     }
@@ -174,7 +174,7 @@ package struct LiveResult: Sendable {
                 )
             )
         }
-        if let sample = recording.turns.filter(\.isSample).min(by: { $0.tested < $1.tested }) {
+        if let sample = recording.fetchTests.filter(\.isSample).min(by: { $0.tested < $1.tested }) {
             warnings.append(
                 Localized(
                     en: "node \(sample.node) tested a sample of \(sample.tested) of the \(sample.apps) apps",
