@@ -125,6 +125,29 @@ package enum CommandPhrase {
         )
     }
 
+    static func configurationTimedOut(after timeout: Duration) -> Localized {
+        Localized(
+            en: """
+                cannot start: reading the configuration has not finished after \(timeout); check the disks that hold \
+                it, the files that it names, and node.state
+                """,
+            zh: "无法启动：读取配置超过 \(timeout)仍未完成。请检查配置文件、它引用的文件以及 node.state 所在的磁盘"
+        )
+    }
+
+    static func stateTimedOut(path: String, after timeout: Duration) -> Localized {
+        Localized(
+            en: """
+                cannot start: the disk that holds \(verbatim: path) has not responded for \(timeout); check that disk \
+                and the kernel's log (`dmesg`), then start the node again
+                """,
+            zh: """
+                无法启动：\(verbatim: path) 所在的磁盘超过 \(timeout)没有响应。\
+                请检查该磁盘和内核日志（`dmesg`），恢复后重新启动节点
+                """
+        )
+    }
+
     package static func addressInUse(key: String, variable: String) -> Localized {
         Localized(
             en: """

@@ -1,9 +1,9 @@
 import Basics
-import FoundationEssentials
 import Localization
 import NIOCore
 import NIOPosix
 import ServiceLifecycle
+import SystemPackage
 
 /// Serves `wxkeeper reload` on the node's `ReloadSocket`, one request at a time.
 struct ReloadListener: Service {
@@ -12,6 +12,9 @@ struct ReloadListener: Service {
         let connection: any Channel
     }
 
+    private static let diskTimeout = Duration.seconds(2)
+
+    private let path: String
     private let server: any Channel
     private let calls: AsyncStream<Call>
     private let configurationFile: String?
@@ -31,20 +34,33 @@ struct ReloadListener: Service {
             }
 
         let path = ReloadSocket.path(in: stateDirectory)
-        let binding = bootstrap.bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
-        let server = try await binding.get()
-        // There is no race here, because the umask set by `serve` already denies access to other users.
-        try? FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)
+        let binding = try await BlockingWork.run(within: Self.diskTimeout) {
+            Result { try ReloadSocket.bind(at: path) }
+        }
+        // A socket that is bound later never listens, so it refuses connections as a missing one does.
+        guard let descriptor = try binding?.get() else { throw Errno.timedOut }
 
-        self.server = server
+        self.server = try await bootstrap.withBoundSocket(descriptor).get()
+        self.path = path
         self.calls = calls
         self.configurationFile = configurationFile
         self.reloader = reloader
     }
 
     func run() async throws {
-        defer { server.close(promise: nil) }
+        do {
+            try await serve()
+        } catch is CancellationError {
+            // A reload was in progress.
+        }
+        server.close(promise: nil)
 
+        // This task is cancelled, and would not wait.
+        let removal = Task { try? await BlockingWork.run(within: Self.diskTimeout) { ReloadSocket.remove(at: path) } }
+        _ = await removal.value
+    }
+
+    private func serve() async throws {
         for await call in calls {
             var response: [UInt8] = []
             if let request = call.request {

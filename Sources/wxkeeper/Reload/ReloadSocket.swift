@@ -1,7 +1,9 @@
 import Basics
 import FoundationEssentials
+import Glibc
 import Localization
 import NIOCore
+import SystemPackage
 
 /// The Unix socket in `node.state` that `wxkeeper reload` connects to.
 ///
@@ -16,6 +18,35 @@ enum ReloadSocket {
 
     static func path(in stateDirectory: String) -> String {
         stateDirectory + "/reload.sock"
+    }
+
+    /// Binds a new socket in place of any earlier one, and returns its descriptor.
+    ///
+    /// NIO would do this on an event loop, where a disk that hangs would stop every connection. It blocks.
+    static func bind(at path: String) throws -> Int32 {
+        let address = try SocketAddress(unixDomainSocketPath: path)
+        remove(at: path)
+
+        let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        guard descriptor >= 0 else { throw Errno(rawValue: errno) }
+        // SAFETY: `bind` is given the address's size, and does not retain the pointer.
+        let failure: Errno? = unsafe address.withSockAddr { pointer, size in
+            let isBound = unsafe Glibc.bind(descriptor, pointer, socklen_t(size)) == 0
+            return isBound ? nil : Errno(rawValue: errno)
+        }
+        if let failure {
+            close(descriptor)
+            throw failure
+        }
+        // There is no race here, because the umask set by `serve` already denies access to other users.
+        try? FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)
+        return descriptor
+    }
+
+    /// Deletes the file if it is a socket, blocking the calling thread.
+    static func remove(at path: String) {
+        guard (try? FilePath(path).stat(followTargetSymlink: false))?.type == .socket else { return }
+        try? FileManager.default.removeItem(atPath: path)
     }
 
     /// Returns a canonical form of a configuration file's path.

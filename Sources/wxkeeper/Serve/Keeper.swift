@@ -35,7 +35,8 @@ struct Keeper {
 
     /// Opens the store, the registry and the reload socket, but does not start the node.
     ///
-    /// - Throws: `StoreError` if the state directory is unusable, or `RegistryFile.Unusable` if the registry file is.
+    /// - Throws: `StoreError` if the state directory is unusable, `RegistryFile.Unusable` if the registry file is, or
+    ///   `CommandError` if the disk hangs.
     init(
         _ loaded: Configuration,
         source: ConfigOption,
@@ -46,35 +47,35 @@ struct Keeper {
     ) async throws {
         logger.logWarnings(of: loaded)
         let configuration = defaultClients.added(to: loaded)
-        for message in DefaultClients.unusedKeyWarnings(for: configuration) {
+        let state = configuration.node.state
+        let keyWarnings = try await StartStep.opening(state) { DefaultClients.unusedKeyWarnings(for: configuration) }
+        for message in keyWarnings {
             logger.log(message)
         }
 
-        let stores = try Stores(for: configuration, logger: logger)
+        let stores = try await StartStep.opening(state) { try Stores(for: configuration, logger: logger) }
         let registrar = try await Registrar(file: configuration, copy: stores.registryCopy, log: stores.registryLog)
         for message in DirectoryReview(registrar.state.directory).all {
             logger.log(message)
         }
         let version = Wxkeeper.configuration.version
-        node = NodeService(
-            registrar: registrar,
-            store: stores.tokens,
-            roster: stores.roster,
-            notifications: EncryptedFile("notifications", in: configuration.node.state, keyring: stores.keyring),
-            holders: .holders(in: configuration.node.state, keyring: stores.keyring),
-            keyring: stores.signingKeyring,
-            version: version,
-            maxForwards: budget.forwards,
-            logger: logger
-        )
+        node = try await StartStep.opening(state) {
+            NodeService(
+                registrar: registrar,
+                store: stores.tokens,
+                roster: stores.roster,
+                notifications: EncryptedFile("notifications", in: state, keyring: stores.keyring),
+                holders: .holders(in: state, keyring: stores.keyring),
+                keyring: stores.signingKeyring,
+                version: version,
+                maxForwards: budget.forwards,
+                logger: logger
+            )
+        }
         let parts = node.parts
-        let traffic = Traffic(
-            configuration,
-            store: stores.traffic,
-            keyring: stores.keyring,
-            logsCalls: logsCalls,
-            logger: logger
-        )
+        let traffic = try await StartStep.opening(state) {
+            Traffic(configuration, store: stores.traffic, keyring: stores.keyring, logsCalls: logsCalls, logger: logger)
+        }
         let recorder = RequestRecorder(
             outcomes: parts.outcomes,
             tenures: parts.view.directory.tenures,
@@ -105,6 +106,7 @@ struct Keeper {
         secretRotation = await SecretRotation(
             node: parts,
             stores: stores,
+            lastLedger: try await StartStep.opening(state) { SecretLedger.read(in: state) },
             traffic: traffic,
             broker: broker,
             passes: server.passes,
@@ -127,7 +129,9 @@ struct Keeper {
             startedWithClients: !loaded.clients.isEmpty,
             logger: logger
         )
-        announcer = Announcer(node: configuration.node, configurationFile: source.file)
+        announcer = try await StartStep.opening(state) {
+            Announcer(node: configuration.node, configurationFile: source.file)
+        }
         var reloadListener: ReloadListener?
         do {
             reloadListener = try await ReloadListener(
@@ -157,7 +161,7 @@ struct Keeper {
         let stopRequests = StopSignals.stopRequests(timeout: shutdownTimeout, logger: logger)
         let handover = Handover(stopRequests: stopRequests, node: node, drain: drain, logger: logger)
         let listener = Listener(node: node, server: server) { [announcer, reloader] in
-            announcer.announce()
+            await announcer.announce()
             onListening()
             reloader.startAcceptingRequests()
         }

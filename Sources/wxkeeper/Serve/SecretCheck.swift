@@ -19,12 +19,12 @@ enum SecretCheck {
 
     /// Compares the secrets with those of the last start and, if they were swapped, with those of the running nodes.
     ///
+    /// - Parameter last: The ledger of the previous run, or nil if there is none.
     /// - Returns: A warning, or nil if there is none.
-    static func run(on configuration: Configuration) async throws(Failure) -> Message? {
+    static func run(on configuration: Configuration, after last: SecretLedger?) async throws(Failure) -> Message? {
         guard let cluster = configuration.cluster else { return nil }
         let node = configuration.node
         let secrets = SecretUse(cluster)
-        let last = SecretLedger.read(in: node.state)
 
         if last?.losesData(with: secrets) == true {
             throw Failure(message: .secretRemovedEarly(ledgerPath: "\(node.state)/\(SecretLedger.fileName)"))

@@ -6,6 +6,7 @@ import Glibc
 import HTTPServer
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import KeeperRegistry
 import KeeperStore
 import Localization
@@ -70,7 +71,9 @@ struct ServeCommand: AsyncParsableCommand {
             failedToDisableDumps = !disableDumps()
         }
 
-        let configuration = try Configuration.load(file: config.file)
+        let configuration = try await StartStep.readingConfiguration { [config] in
+            try Configuration.load(file: config.file)
+        }
         let log = NodeLog(format: logFormat, node: configuration.node.id.rawValue)
         defer { log.flush() }
         let logger = log.makeLogger(level: logLevel)
@@ -79,7 +82,9 @@ struct ServeCommand: AsyncParsableCommand {
         }
 
         do {
-            if let warning = try await SecretCheck.run(on: configuration) {
+            let state = configuration.node.state
+            let lastLedger = try await StartStep.opening(state) { SecretLedger.read(in: state) }
+            if let warning = try await SecretCheck.run(on: configuration, after: lastLedger) {
                 logger.log(warning)
             }
             try await serve(configuration, logger: logger)
@@ -104,7 +109,10 @@ struct ServeCommand: AsyncParsableCommand {
             if let code = address.bindErrno() { throw address.bindFailure(errno: code, setting: setting) }
         }
 
-        let defaultClients = try DefaultClients(for: configuration, hasFile: config.file != nil)
+        let hasFile = config.file != nil
+        let defaultClients = try await StartStep.opening(configuration.node.state) {
+            try DefaultClients(for: configuration, hasFile: hasFile)
+        }
 
         let keeper = try await Keeper(
             configuration,

@@ -4,6 +4,7 @@ import CurlClient
 import Glibc
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import KeeperRegistry
 import KeeperStore
 import Localization
@@ -121,8 +122,9 @@ struct StartCheck {
     }
 
     private mutating func checkClusterSecret() async {
+        let lastLedger = SecretLedger.read(in: configuration.node.state)
         do {
-            guard let warning = try await SecretCheck.run(on: configuration) else { return }
+            guard let warning = try await SecretCheck.run(on: configuration, after: lastLedger) else { return }
             warnings.append(warning.sentence(in: .user))
         } catch {
             errors.append(error.message.sentence(in: .user))

@@ -38,10 +38,10 @@ struct LocalNode {
         self.address = address
     }
 
-    /// Records that this process is listening, until the returned descriptor is closed.
+    /// Writes this process's address to the file, which counts only after `announce`.
     ///
     /// If the file cannot be written, this returns nil and the commands ask for a key.
-    static func announce(_ node: NodeSettings, configurationFile: String?) -> FileDescriptor? {
+    static func record(_ node: NodeSettings, configurationFile: String?) -> FileDescriptor? {
         let resolved = try? SocketAddress.makeAddressResolvingHost(node.listen.host, port: node.listen.port)
         guard let host = resolved?.ipAddress else { return nil }
         let announcement = Announcement(
@@ -54,8 +54,12 @@ struct LocalNode {
         let file = try? FileDescriptor.openPrivate(path(in: node.state), .writeOnly, options: [.create, .truncate])
         guard let file else { return nil }
         _ = try? file.writeAll(JSON.encode(announcement))
-        flock(file.rawValue, LOCK_EX)
         return file
+    }
+
+    /// Shows that this process is listening, until the file from `record` is closed.
+    static func announce(_ file: FileDescriptor) {
+        flock(file.rawValue, LOCK_EX)
     }
 
     /// Whether this is the port of `node.listen` or `node.public`.

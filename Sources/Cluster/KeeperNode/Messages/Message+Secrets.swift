@@ -65,6 +65,22 @@ extension Message {
         )
     )
 
+    static func startingWithoutDisk(path: String) -> Message {
+        Message(
+            code: "disk-slow",
+            severity: .critical,
+            summary: Localized(
+                en: "starting although the disk that holds \(verbatim: path) is not responding",
+                zh: "\(verbatim: path) 所在的磁盘没有响应，节点继续启动"
+            ),
+            consequence: Localized(
+                en: "until it responds, the node serves tokens, but cannot save changes or pushes",
+                zh: "磁盘恢复之前，节点照常提供 token，但无法保存变更和推送"
+            ),
+            cause: .diskSlow
+        )
+    }
+
     static func ledgerNotSaved(because error: StoreError) -> Message {
         Message(
             code: "rotation-not-saved",

@@ -26,9 +26,7 @@ package struct SecretLedger: Equatable, Codable, Sendable {
     init(_ secrets: SecretUse, after last: SecretLedger?, passExpiry: Int) {
         use = secrets
         guard let last else {
-            if let secondary = secrets.secondary {
-                recordPasses([secondary: passExpiry])
-            }
+            assumeUnrecordedPasses(until: passExpiry)
             return
         }
 
@@ -41,6 +39,12 @@ package struct SecretLedger: Equatable, Codable, Sendable {
         let isSwap = last.use.primary == secondary
         let isSweepUnfinished = last.use.secondary == secondary && last.hasSecondaryData
         hasSecondaryData = isSwap || isSweepUnfinished
+    }
+
+    /// Allows for earlier runs that issued passes with the secondary secret, and left no record of them.
+    mutating func assumeUnrecordedPasses(until expiry: Int) {
+        guard let secondary = use.secondary else { return }
+        recordPasses([secondary: expiry])
     }
 
     /// Keeps the latest expiry for each of the node's secrets.
@@ -72,6 +76,7 @@ package struct SecretLedger: Equatable, Codable, Sendable {
         return try? JSON.decode(SecretLedger.self, from: Array(json))
     }
 
+    /// Replaces the file, blocking the calling thread.
     func write(in folder: String) throws(StoreError) {
         try OpenFile.replace(Self.fileName, in: folder, with: Data(JSON.encode(self)))
     }

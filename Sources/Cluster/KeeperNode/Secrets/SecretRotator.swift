@@ -4,6 +4,7 @@ import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 import KeeperRegistry
+import KeeperStore
 import Localization
 package import Logging
 package import Storage
@@ -41,9 +42,12 @@ package actor SecretRotator {
     private let latestPassExpiry: @Sendable () -> Int?
     private let reencrypt: @Sendable (RedisSweep) async throws(StoreError) -> Void
     private let folder: String
+    private let disk: DiskQueue
     private let logger: Logger
 
     private var ledger: SecretLedger
+    /// Whether the last attempt to save the ledger has failed.
+    private var needsSaving = false
     /// The circumstances in which the last sweep began, or nil unless it was clean.
     private var cleanSweep: Circumstances?
     /// Why the last sweep failed.
@@ -55,11 +59,13 @@ package actor SecretRotator {
     /// Call this before the node runs, so that its first heartbeat names its secrets.
     ///
     /// - Parameters:
+    ///   - last: The ledger of the previous run, or nil if there is none.
     ///   - latestPassExpiry: Returns when the last pass that this process issued expires, in Unix seconds.
     ///   - reencrypt: Re-encrypts everything that the node stores, in Redis and on its disk.
     package init(
         for node: any NodeView,
         in cluster: ClusterSettings,
+        after last: SecretLedger?,
         auditor: any Auditor,
         alarmBoard: AlarmBoard,
         processDetails: ProcessDetails,
@@ -77,19 +83,23 @@ package actor SecretRotator {
         self.latestPassExpiry = latestPassExpiry
         self.reencrypt = reencrypt
         folder = node.directory.value.configuration.node.state
+        disk = DiskQueue(folder: folder)
 
         let secrets = SecretUse(cluster)
         let passExpiry = Date.now.unixSeconds + passLifetimeSeconds
-        let last = SecretLedger.read(in: folder)
         if let last, last.use.primary != secrets.primary {
             auditor.record(HistoryEntry(.secretReplaced))
         }
         ledger = SecretLedger(secrets, after: last, passExpiry: passExpiry)
         do {
-            try ledger.write(in: folder)
+            try await writeLedger()
         } catch {
             // A node can run without its disk, but a ledger that cannot be written may be out of date.
-            ledger = SecretLedger(secrets, after: nil, passExpiry: passExpiry)
+            ledger.assumeUnrecordedPasses(until: passExpiry)
+            // A node may have no writable directory on purpose, but a disk that hangs is always a fault.
+            if error == .timedOut {
+                logger.log(.startingWithoutDisk(path: folder))
+            }
         }
         publish()
     }
@@ -104,23 +114,32 @@ package actor SecretRotator {
                 await advance(on: connection)
             }
             recordPasses()
+            if needsSaving {
+                try? await writeLedger()
+            }
             publish()
         }
         await connection.close()
 
         recordPasses()
         ledger.coversAllPasses = true
-        saveLedger()
+        await saveLedger()
     }
 
     private var hasReencrypted: Bool { cleanSweep != nil }
 
-    private func saveLedger() {
+    private func saveLedger() async {
         do {
-            try ledger.write(in: folder)
+            try await writeLedger()
         } catch {
             logger.log(.ledgerNotSaved(because: error))
         }
+    }
+
+    private func writeLedger() async throws(StoreError) {
+        needsSaving = true
+        try await disk.run { [ledger, folder] () throws(StoreError) in try ledger.write(in: folder) }
+        needsSaving = false
     }
 
     private func advance(on connection: FeatureConnection) async {
@@ -138,7 +157,7 @@ package actor SecretRotator {
         let hasSecondaryData = hasSecondaryWriter || (ledger.hasSecondaryData && !hasReencrypted)
         if hasSecondaryData != ledger.hasSecondaryData {
             ledger.hasSecondaryData = hasSecondaryData
-            saveLedger()
+            await saveLedger()
         }
     }
 

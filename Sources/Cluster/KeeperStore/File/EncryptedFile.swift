@@ -29,19 +29,24 @@ package struct EncryptedFile: Sendable {
     /// Tries to move the file to the primary secret, if there is a secondary one.
     package func reencrypt() async {
         guard keyring.secondary != nil else { return }
-        let contents = read()
-        guard !contents.isEmpty else { return }
-        _ = await write(contents)
+        try? await disk.run { () throws(StoreError) in
+            let contents = read()
+            guard !contents.isEmpty else { return }
+            try replace(with: contents)
+        }
     }
 
     /// Replaces the file, and returns whether that succeeded within two seconds.
     package func write(_ contents: [UInt8]) async -> Bool {
-        let encrypted = Data(keyring.encrypt(contents, context: name))
         do {
-            try await disk.run { () throws(StoreError) in try OpenFile.replace(name, in: folder, with: encrypted) }
+            try await disk.run { () throws(StoreError) in try replace(with: contents) }
             return true
         } catch {
             return false
         }
+    }
+
+    private func replace(with contents: [UInt8]) throws(StoreError) {
+        try OpenFile.replace(name, in: folder, with: Data(keyring.encrypt(contents, context: name)))
     }
 }

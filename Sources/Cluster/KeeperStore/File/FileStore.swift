@@ -16,11 +16,13 @@ package actor FileStore: Store {
     /// The store has its own thread, so that a tick never queues behind HTTP requests.
     private static let thread = TaskThread()
     private static let reencryptionTimeout = Duration.seconds(10)
+    private static let closeTimeout = Duration.seconds(3)
 
     package nonisolated let hints: AsyncStream<Void>
 
     private let hintContinuation: AsyncStream<Void>.Continuation
     private let file: StateFile
+    private let logger: ThrottledLogger
     /// The lease and the records, including changes that have not reached the disk yet.
     private var memory: MemoryStore
     /// The records on disk, and the history up to the last write.
@@ -51,6 +53,7 @@ package actor FileStore: Store {
         let contents = found ?? StateFile.Contents()
 
         self.file = file
+        self.logger = ThrottledLogger(logger)
         saved = contents
         memory = MemoryStore(server: .random(in: 1 ... .max), records: contents.records)
 
@@ -125,10 +128,16 @@ package actor FileStore: Store {
 
     package func run() async {
         await Task.waitForCancellation()
-        await close()
+
+        // If the disk hangs, the process exits with the directory still locked. The kernel keeps that lock for as long
+        // as a thread is stuck in a write, so the write cannot land on the next process's file.
+        let closing = Self.thread.loop.makeFutureWithTask { await self.close() }
+        if await closing.value(before: .now + Self.closeTimeout) == nil {
+            logger.log(.stateNotClosed(path: file.folder))
+        }
     }
 
-    /// Finishes writing and unlocks the directory.
+    /// Finishes writing and unlocks the directory, however long the disk takes.
     ///
     /// You only need to call this if you never call `run()`.
     package func close() async {
@@ -158,7 +167,10 @@ package actor FileStore: Store {
     /// Returns once all changes so far are on disk.
     private func save(before deadline: ContinuousClock.Instant) async throws(StoreError) {
         guard !isClosed else { throw .closed }
-        guard let outcome = await queueSave().value(before: deadline) else { throw .timedOut }
+        guard let outcome = await queueSave().value(before: deadline) else {
+            logger.log(.diskSlow)
+            throw .timedOut
+        }
         try outcome.get()
     }
 
@@ -176,6 +188,9 @@ package actor FileStore: Store {
     }
 
     /// Writes the file, one write at a time, until no save is queued.
+    ///
+    /// The callers have deadlines, but a write has none. Only its outcome tells whether to keep its changes or to roll
+    /// them back, and the next write must not overtake it.
     private func writeQueuedSaves() async {
         while let save = queuedSave {
             queuedSave = nil

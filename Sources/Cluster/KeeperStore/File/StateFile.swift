@@ -46,9 +46,9 @@ final class StateFile: Sendable {
 
     private static let name = "state"
 
+    let folder: String
     let secrets: NodeSecrets
 
-    private let folder: String
     private let journal: Journal
     private let keyring: Keyring
     /// The lock is a separate file, because a lock on the state file would be lost when that file is replaced.

@@ -16,6 +16,22 @@ extension Message {
         )
     }
 
+    static func stateNotClosed(path: String) -> Message {
+        Message(
+            code: "state-not-closed",
+            severity: .warning,
+            summary: Localized(
+                en: "stopping without the last writes to \(verbatim: path), because its disk is not responding",
+                zh: "\(verbatim: path) 所在的磁盘没有响应，节点不再等待最后的写入，直接退出"
+            ),
+            advice: Localized(en: "check that disk", zh: "请检查该磁盘"),
+            consequence: Localized(
+                en: "the next start replaces any token that was not saved",
+                zh: "没来得及保存的 token 会在下次启动时重新获取"
+            )
+        )
+    }
+
     package static func redisConnected(address: String) -> Message {
         Message(
             code: "redis-connected",

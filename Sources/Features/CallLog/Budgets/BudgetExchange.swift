@@ -48,9 +48,7 @@ struct BudgetExchange {
         let counts = BudgetReport(day: report.day, sent: report.sent)
         guard !counts.sent.isEmpty, counts != saved else { return }
 
-        // A cancelled task would not wait for the disk, and the process could exit before the write ends.
-        let write = Task { [file] in await file.write(JSON.encode(counts)) }
-        if await write.value {
+        if await file.write(JSON.encode(counts)) {
             saved = counts
         }
     }

@@ -13,7 +13,7 @@ import Threads
 ///
 /// Database failures must never affect the node's tokens. The file is opened on demand, and reopened after any error. A
 /// corrupt file is renamed and replaced with an empty one. Additions are rejected while the disk is nearly full, and
-/// calls time out after three seconds if the disk hangs.
+/// calls time out after three seconds if the disk hangs, and sooner from then on. They still run later, in order.
 package final class NodeDatabase: Sendable {
     package enum Write: Sendable {
         /// A power failure may undo the write, but cannot corrupt the file.
@@ -31,6 +31,8 @@ package final class NodeDatabase: Sendable {
     package typealias Salvage = @Sendable (_ old: Database, _ new: Database) throws -> Void
 
     private static let timeout = Duration.seconds(3)
+    /// The timeout once the disk is known to hang, so that a series of calls, as at shutdown, does not take long.
+    private static let stalledTimeout = Duration.milliseconds(250)
     /// Twice the space needed to rewrite the state file of the largest installation.
     package static let minFreeBytes = 128 << 20
     /// More than the WAL files grow and shrink by.
@@ -74,6 +76,11 @@ package final class NodeDatabase: Sendable {
     private let state = Mutex(State.unopened)
     private let lastError = Mutex<StoreError?>(nil)
     private let waitingCount = Atomic(0)
+    private let finishedCount = Atomic(0)
+    /// The `finishedCount` when the last call that timed out began.
+    ///
+    /// The disk hangs if that is still the count.
+    private let countAtStall = Mutex<Int?>(nil)
     private let hasRebuilt = Atomic(false)
 
     /// - Parameters:
@@ -181,12 +188,19 @@ package final class NodeDatabase: Sendable {
     ) async throws(StoreError) -> Value {
         guard waitingCount.load(ordering: .relaxed) < Self.maxWaitingCommands else { throw .timedOut }
         waitingCount.add(1, ordering: .relaxed)
+        let countAtStart = finishedCount.load(ordering: .relaxed)
+        let isStalled = countAtStall.withLock { $0 == countAtStart }
+        let timeout = isStalled ? Self.stalledTimeout : Self.timeout
+
         let promise = MultiThreadedEventLoopGroup.singleton.any().makePromise(of: Result<Value, StoreError>.self)
         queue.async {
-            promise.succeed(Result(catching: work).mapError(self.recover))
+            let result = Result(catching: work).mapError(self.recover)
+            self.finishedCount.add(1, ordering: .relaxed)
+            promise.succeed(result)
             self.waitingCount.subtract(1, ordering: .relaxed)
         }
-        guard let outcome = await promise.futureResult.value(before: .now + Self.timeout) else {
+        guard let outcome = await promise.futureResult.value(before: .now + timeout) else {
+            countAtStall.withLock { $0 = countAtStart }
             throw .timedOut
         }
         if case .failure(let error) = outcome {

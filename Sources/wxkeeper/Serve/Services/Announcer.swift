@@ -15,6 +15,7 @@ final class Announcer: Service {
 
     /// How long the port stays open for a command that has just read the announcement and is about to connect.
     private static let connectTime = Duration.milliseconds(250)
+    private static let diskTimeout = Duration.seconds(1)
 
     private let node: NodeSettings
     private let configurationFile: String?
@@ -28,12 +29,10 @@ final class Announcer: Service {
     }
 
     /// Call this once the port is bound.
-    func announce() {
-        state.withLock { state in
-            guard case .starting = state else { return }
-            guard let descriptor = LocalNode.announce(node, configurationFile: configurationFile) else { return }
-            state = .announced(descriptor: descriptor)
-        }
+    ///
+    /// If the disk hangs, this returns after a second, and the announcement follows when the disk responds.
+    func announce() async {
+        _ = try? await BlockingWork.run(within: Self.diskTimeout) { self.writeAnnouncement() }
     }
 
     func run() async throws {
@@ -46,6 +45,19 @@ final class Announcer: Service {
         }
         if hasGeneratedKeys {
             try await Task.sleep(for: Self.connectTime)
+        }
+    }
+
+    private func writeAnnouncement() {
+        guard let descriptor = LocalNode.record(node, configurationFile: configurationFile) else { return }
+        state.withLock { state in
+            // The port may have closed while the disk was writing.
+            guard case .starting = state else {
+                try? descriptor.close()
+                return
+            }
+            LocalNode.announce(descriptor)
+            state = .announced(descriptor: descriptor)
         }
     }
 }

@@ -17,7 +17,7 @@ struct Listener: Service {
 
     let node: NodeService
     let server: KeeperServer
-    let onListening: @Sendable () -> Void
+    let onListening: @Sendable () async -> Void
 
     /// Serves requests until shutdown.
     ///
@@ -43,7 +43,7 @@ struct Listener: Service {
     private func serve() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
-                try await server.http.run { _ in onListening() }
+                try await server.http.run { _ in await onListening() }
             }
             group.addTask {
                 try await gracefulShutdown()

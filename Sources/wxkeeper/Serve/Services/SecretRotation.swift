@@ -18,20 +18,23 @@ struct SecretRotation: Service {
     }
 
     private let rotator: Rotator
-    /// During a rotation the rotator waits for the disk, which must not block the cooperative pool.
+    /// A rotation re-encrypts everything that is stored, which must not hold up the routes on the cooperative pool.
     ///
-    /// Nil otherwise, because the rotator then writes only at startup and shutdown.
+    /// Nil if there is no secondary secret.
     private let thread: TaskThread?
 
     /// Returns nil on a single node that has no secondary secret.
     init?(
         node: NodeParts,
         stores: Stores,
+        lastLedger: SecretLedger?,
         traffic: Traffic,
         broker: EventBroker,
         passes: PassIssuer,
         logger: Logger
     ) async {
+        let disk = DiskQueue(folder: node.view.directory.value.configuration.node.state)
+
         /// `sweep` is nil on a single node.
         @Sendable func reencrypt(in sweep: RedisSweep?) async throws(StoreError) {
             let configuration = node.view.directory.value.configuration
@@ -42,7 +45,7 @@ struct SecretRotation: Service {
             try await stores.file?.reencrypt()
             try await broker.reencrypt(in: sweep)
             try await traffic.reencrypt(for: configuration.clients, in: sweep)
-            try stores.registryCopy.requirePrimarySecret()
+            try await disk.run { () throws(StoreError) in try stores.registryCopy.requirePrimarySecret() }
         }
 
         let isRotating = stores.keyring.secondary != nil
@@ -64,6 +67,7 @@ struct SecretRotation: Service {
         let clusterRotator = await SecretRotator(
             for: node.view,
             in: cluster,
+            after: lastLedger,
             auditor: node.auditor,
             alarmBoard: node.alarmBoard,
             processDetails: node.processDetails,

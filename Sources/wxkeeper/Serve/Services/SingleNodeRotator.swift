@@ -18,6 +18,7 @@ struct SingleNodeRotator: Sendable {
     private let node: NodeSettings
     private let auditor: any Auditor
     private let alarmBoard: AlarmBoard
+    private let disk: DiskQueue
     private let logger: Logger
     private let reencrypt: @Sendable () async throws(StoreError) -> Void
 
@@ -34,6 +35,7 @@ struct SingleNodeRotator: Sendable {
         self.alarmBoard = alarmBoard
         self.logger = logger
         self.reencrypt = reencrypt
+        disk = DiskQueue(folder: node.state)
     }
 
     /// Runs until the task is cancelled.
@@ -51,7 +53,7 @@ struct SingleNodeRotator: Sendable {
     private func rotate() async -> StoreError? {
         do {
             try await reencrypt()
-            try NodeSecrets.deleteSecondary(in: node.state)
+            try await disk.run { () throws(StoreError) in try NodeSecrets.deleteSecondary(in: node.state) }
         } catch {
             return error
         }
