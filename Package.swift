@@ -472,7 +472,7 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "KeeperStore", "RedisClient", "WeChatAPI", .httpTypes, .nioCore,
             ]
         ),
-        .testTarget(name: "TidyTests", dependencies: ["TestSupport"]),
+        .testTarget(name: "TidyTests", dependencies: ["Alarms", "KeeperCore", "TestSupport"]),
     ],
 
     // These three run the built programs.

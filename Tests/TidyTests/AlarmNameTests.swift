@@ -1,27 +1,57 @@
+import Alarms
+import KeeperCore
 import TestSupport
 import Testing
 
+/// Keeps the runbook and the shipped monitoring in step with `AlarmKind`.
 @Suite(.exclusive) struct AlarmNameTests {
-    /// `TokenExpiring` already fires in this case.
-    private static let alarmsWithoutRule = ["classic-expiring"]
+    private static let rulesFile = "deploy/prometheus/alerts.yml"
+    private static let folders = ["docs", "docs/zh"]
+    /// The alarms for which a rule of another name fires.
+    private static let otherRules = [AlarmKind.classicExpiring.name: "TokenExpiring"]
 
-    @Test(arguments: ["docs", "docs/zh"])
-    func `the sources, the runbook and the alert rules use the same names`(folder: String) throws {
+    /// The alarms that reach the webhook and the metrics.
+    private let alarms = Set(AlarmKind.allCases.filter { !$0.isConsoleOnly }.map(\.name))
+
+    @Test(arguments: folders)
+    func `every alarm has a row in the runbook`(folder: String) throws {
+        #expect(alarms.subtracting(try names(on: "\(folder)/guides/alarms.md")) == [])
+    }
+
+    @Test func `every alarm has a Prometheus rule`() throws {
+        let rules = try ruleNames().map(letters)
+
+        #expect(alarms.filter { !rules.contains(letters(of: Self.otherRules[$0] ?? $0)) } == [])
+    }
+
+    @Test(arguments: folders)
+    func `every Prometheus rule has a row in the runbook`(folder: String) throws {
+        let rows = try names(on: "\(folder)/guides/alarms.md").map(letters)
+
+        #expect(try ruleNames().filter { !rows.contains(letters(of: $0)) } == [])
+    }
+
+    @Test(arguments: folders)
+    func `the documents list only alarms and rules that exist`(folder: String) throws {
         let listed = try names(on: "\(folder)/guides/alarms.md") + names(on: "\(folder)/reference/callbacks.md")
-        let documented = Set(listed)
 
-        // Names in capitals exist only in Prometheus.
-        let alarms = documented.filter { $0 == $0.lowercased() }
-        let sources = try Repository.files(in: "Sources", endingIn: ".swift").map(Repository.text).joined()
-        let coreAlarms = try Repository.text(of: "Sources/Cluster/KeeperCore/Snapshot/ClusterAlarm.swift")
-            .captures(of: #"case \w+ = "(.*)""#)
-        let codes = try sources.captures(of: #"(?:code|kind): "([\w-]+)""#)
-        #expect(alarms.subtracting(coreAlarms + codes) == [])
-        #expect(Set(coreAlarms).subtracting(alarms) == [])
+        #expect(Set(listed).subtracting(alarms).subtracting(try ruleNames()) == [])
+    }
 
-        let rules = try Repository.text(of: "deploy/prometheus/alerts.yml").captures(of: #"alert: Wxkeeper(\w+)"#)
-        let expectedRules = documented.subtracting(Self.alarmsWithoutRule)
-        #expect(Set(rules.map(letters)).symmetricDifference(expectedRules.map(letters)) == [])
+    @Test func `the Prometheus rules select only alarms that exist`() throws {
+        let selected = try Repository.text(of: Self.rulesFile).captures(of: #"wxkeeper_alarms\{kind="([^"]+)""#)
+
+        try #require(!selected.isEmpty)
+        #expect(Set(selected).subtracting(alarms) == [])
+    }
+
+    @Test func `the core's alarms have declared names`() {
+        #expect(Set(ClusterAlarm.Kind.allCases.map(\.rawValue)).subtracting(alarms) == [])
+    }
+
+    /// The names of the rules, without the prefix `Wxkeeper`.
+    private func ruleNames() throws -> [String] {
+        try Repository.text(of: Self.rulesFile).captures(of: #"alert: Wxkeeper(\w+)"#)
     }
 
     /// The names in the first column of a page's tables of alarms.

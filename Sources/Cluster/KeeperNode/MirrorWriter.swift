@@ -118,7 +118,7 @@ final class MirrorWriter: Sendable {
         let error = recentError.withLock { $0.take() }
         // A problem with the whole store has its own alarm.
         if let error, error.rejection != nil, table.node.isStoreWorking {
-            alarms = [Alarm(.mirrorWriteFailed(cause: error.message))]
+            alarms = [Alarm(.mirrorWriteFailed, message: .mirrorWriteFailed(cause: error.message))]
             alarms[0].isRelayed = true
         }
         board.set(shared: alarms, from: "mirrors")

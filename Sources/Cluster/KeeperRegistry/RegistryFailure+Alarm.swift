@@ -7,7 +7,7 @@ import Storage
 extension RegistryFailure {
     package func alarm(on node: NodeName) -> Alarm {
         let message = message(on: node)
-        return Alarm(message, kind: "registry", name: message.code)
+        return Alarm(.registry, message: message, name: message.code)
     }
 
     private func message(on node: NodeName) -> Message {

@@ -20,7 +20,7 @@ package struct Alarm: Hashable, Codable, Sendable {
         package var node: NodeName?
     }
 
-    /// The alarm's name in the metrics, the webhook and `/status`.
+    /// The name of its `AlarmKind`, which this version may not know if the alarm comes from another node.
     package var kind: String { message.code }
     package var subject: Subject
     /// Alarms about different apps are reported together if their kinds and messages are equal.
@@ -39,7 +39,7 @@ package struct Alarm: Hashable, Codable, Sendable {
     /// Turn this off if its cause is already logged.
     package var isLogged = true
     /// Whether the alarm appears only on the console, and not in the webhook, the log or the metrics.
-    package var isConsoleOnly = false
+    package var isConsoleOnly: Bool
     /// Whether the other nodes get the whole alarm although it is about the cluster, because they cannot see the fault.
     package var isRelayed = false
 
@@ -72,20 +72,45 @@ package struct Alarm: Hashable, Codable, Sendable {
     /// Creates an alarm.
     ///
     /// - Parameters:
-    ///   - kind: Replaces the message's code, for an alarm that has several messages.
+    ///   - message: Its code is replaced with the kind's name.
     ///   - credentialID: The affected token or ticket. The alarm clears when its app is removed.
     ///   - name: See `Subject.name`.
     package init(
-        _ message: Message,
-        kind: String? = nil,
+        _ kind: AlarmKind,
+        message: Message,
         about credentialID: CredentialID? = nil,
         name: String? = nil,
         isUrgent: Bool = false
     ) {
         self.message = message
-        self.message.code = kind ?? message.code
+        self.message.code = kind.name
         self.isUrgent = isUrgent
-        subject = Subject(topic: self.message.code, credentialID: credentialID, name: name)
+        isConsoleOnly = kind.isConsoleOnly
+        subject = Subject(topic: kind.topic, credentialID: credentialID, name: name)
+    }
+
+    /// Creates an alarm whose text is used nowhere else.
+    ///
+    /// See `Message` for the parts of the text.
+    package init(
+        _ kind: AlarmKind,
+        name: String? = nil,
+        isUrgent: Bool = false,
+        severity: Severity,
+        summary: Localized,
+        advice: Localized? = nil,
+        consequence: Localized? = nil,
+        cause: Message? = nil
+    ) {
+        let message = Message(
+            code: kind.name,
+            severity: severity,
+            summary: summary,
+            advice: advice,
+            consequence: consequence,
+            cause: cause
+        )
+        self.init(kind, message: message, name: name, isUrgent: isUrgent)
     }
 
     /// The token or ticket, or nil if the alarm is about something else.

@@ -2,7 +2,7 @@ import KeeperCore
 
 /// Which alarms are only a consequence of another, or cannot be checked while it lasts.
 ///
-/// A hidden alarm is not shown or sent, and gets no all-clear.
+/// A hidden alarm is not shown or sent, and gets no all-clear. Each `AlarmKind` declares what it hides.
 struct Hiding: Sendable {
     /// The alarms on a topic, and where they are.
     private enum Target: Hashable {
@@ -28,18 +28,13 @@ struct Hiding: Sendable {
     }
 
     private static func consequences(of cause: Alarm.Subject) -> [Target] {
-        let id = cause.credentialID
-        return switch cause.topic {
-        case "redis-unreachable": [.all("no-leader"), .all("node-cannot-reach-redis")]
-        case "node-cannot-reach-redis": [.onNode("call-log-failing", cause.node)]
-        case "node-cannot-reach-wechat": [.onNode("webhook-failing", cause.node), .onNode("dns-failing", cause.node)]
-        case "no-token":
-            [
-                .ofCredential("renewal-failing", id), .ofCredential("check-failing", id),
-                .ofCredential("classic-expiring", id), .ofTickets("no-token", token: id),
-                .ofTickets("renewal-failing", token: id), .all("nothing-to-serve"),
-            ]
-        default: []
+        AlarmKind.consequences(ofTopic: cause.topic).map { consequence in
+            switch consequence {
+            case .anywhere(let kind): .all(kind.topic)
+            case .onSameNode(let kind): .onNode(kind.topic, cause.node)
+            case .ofSameCredential(let kind): .ofCredential(kind.topic, cause.credentialID)
+            case .ofItsTickets(let kind): .ofTickets(kind.topic, token: cause.credentialID)
+            }
         }
     }
 }

@@ -1,3 +1,4 @@
+import Alarms
 import Basics
 package import KeeperCore
 package import Localization
@@ -183,7 +184,7 @@ extension Message {
     /// Pass `node` when raising an alarm, because other nodes display it too. Omit it when logging.
     package static func reloadFailed(on node: NodeName? = nil, cause: Message) -> Message {
         Message(
-            code: "reload-failed",
+            code: AlarmKind.reloadFailed.name,
             severity: .critical,
             summary: Localized(
                 en: "reload failed\(optional: node, prefix: " on node "), keeping the previous configuration: \(cause)",

@@ -97,7 +97,7 @@ final class ActiveConfiguration: Sendable {
     }
 
     private func raiseReloadAlarm(_ message: Message) {
-        var alarm = Alarm(message, isUrgent: true)
+        var alarm = Alarm(.reloadFailed, message: message, isUrgent: true)
         alarm.isLogged = false
         alarmBoard.set([alarm], from: Self.alarmSource)
     }

@@ -14,9 +14,9 @@ import WeChatSimulator
     @Test func `a posted alarm is listed as this node's`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
-            node.parts.alarmBoard.set([Alarm(.externalRotation)], from: "test")
+            node.parts.alarmBoard.set([Alarm(.externalRotation, message: .externalRotation)], from: "test")
 
-            let expected = Alarm(.externalRotation).about(node.status.me.name)
+            let expected = Alarm(.externalRotation, message: .externalRotation).about(node.status.me.name)
             #expect(node.parts.diagnostics.alarms(in: node.parts.view.snapshot).visible.contains(expected))
         }
     }

@@ -221,7 +221,7 @@ import Testing
     // MARK: Helpers
 
     private func makeAlarm(_ kind: String, isUrgent: Bool) -> Alarm {
-        Alarm(Message(code: kind, severity: .warning, summary: Localized(verbatim: kind)), isUrgent: isUrgent)
+        AlarmWorld.alarm(kind, isUrgent: isUrgent)
     }
 
     /// Polls a single node every five seconds, and returns "SECOND STATE KIND" for each report that it posts.

@@ -52,8 +52,12 @@ struct AlarmWorld {
         }
     }
 
+    /// Returns an alarm of any name, as a node of another version might send it.
     static func alarm(_ kind: String, isUrgent: Bool = false) -> Alarm {
-        Alarm(Message(code: kind, severity: .warning, summary: Localized(verbatim: kind)), isUrgent: isUrgent)
+        var alarm = Alarm(.registry, isUrgent: isUrgent, severity: .warning, summary: Localized(verbatim: kind))
+        alarm.message.code = kind
+        alarm.subject.topic = kind
+        return alarm
     }
 
     mutating func number(in range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }

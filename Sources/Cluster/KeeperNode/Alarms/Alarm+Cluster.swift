@@ -6,12 +6,8 @@ import Localization
 extension Snapshot {
     /// Converts the core's alarms, most serious first.
     package func describedAlarms(adding others: [ClusterAlarm] = [], at now: Instant) -> [Alarm] {
-        var alarms = (alarms(at: now) + others).described(on: node.me.name)
-        for id in credentialsInDoubt(at: now) {
-            alarms.append(Alarm(.inDoubt, about: id))
-            alarms[alarms.count - 1].isConsoleOnly = true
-        }
-        return alarms
+        let problems = (alarms(at: now) + others).described(on: node.me.name)
+        return problems + credentialsInDoubt(at: now).map { Alarm(.inDoubt, message: .inDoubt, about: $0) }
     }
 }
 
@@ -67,7 +63,7 @@ extension Alarm {
     ///
     /// - Parameter isAppStopped: Whether the same credential has a `stopped` alarm.
     fileprivate init(_ alarm: ClusterAlarm, message: Message, on node: NodeName, isAppStopped: Bool) {
-        self.init(message, about: alarm.credentialID)
+        self.init(AlarmKind(alarm), message: message, about: alarm.credentialID)
         isLogged = false
 
         switch alarm {
@@ -77,13 +73,9 @@ extension Alarm {
             subject.node = node
             isConsoleOnly = reason == .draining
             self.message.summary = Localized(en: "node \(node): \(message)", zh: "节点 \(node)：\(message)")
-            if [.starting, .awaitingTokens, .noValidToken].contains(reason) {
-                subject.topic = "nothing-to-serve"
-            }
         case .stateFile:
             subject.node = node
         case .storeRejecting(let rejection):
-            subject.topic = ClusterAlarm.Kind.storeUnreachable.rawValue
             remedy = String(describing: rejection.redisReason)
         case .foreignData:
             isRelayed = true
@@ -100,7 +92,6 @@ extension Alarm {
             // If a stopped app has no token either, the first message must say so.
             isUrgent = isAppStopped
         case .stopped(_, let failure):
-            subject.topic = ClusterAlarm.Kind.failing.rawValue
             isUrgent = true
             remedy = failure.remedy
         case .failing(_, let failure):
@@ -113,6 +104,31 @@ extension Alarm {
         case .externalRotation:
             isUrgent = true
         }
+    }
+}
+
+extension AlarmKind {
+    /// The kind of one of the core's alarms.
+    fileprivate init(_ alarm: ClusterAlarm) {
+        self =
+            switch alarm {
+            case .notReady(.starting), .notReady(.awaitingTokens), .notReady(.noValidToken): .nothingToServe
+            case .notReady: .notReady
+            case .storeUnreachable: .redisUnreachable
+            case .storeRejecting: .redisRejecting
+            case .localOutage: .nodeCannotReachRedis
+            case .stateFile: .stateFile
+            case .foreignData: .redisForeignData
+            case .noLeader: .noLeader
+            case .duplicateNodeName: .duplicateNodeName
+            case .nodesDiffer: .nodesDiffer
+            case .noToken: .noToken
+            case .classicExpiring: .classicExpiring
+            case .stopped: .credentialsRejected
+            case .failing(_, let failure): failure.isCheck ? .checkFailing : .renewalFailing
+            case .addressRejected: .addressRejected
+            case .externalRotation: .externalRotation
+            }
     }
 }
 

@@ -61,7 +61,7 @@ final class NodeAlarms: Sendable {
     func watchDNS() async {
         while await Task.pause(for: Self.dnsCheckPeriod) {
             let hosts = await HostNames.shared.hostsWithoutFreshAnswer(including: weChatHosts)
-            let alarm = Alarm(.dnsFailing(on: table.node.me.name, hosts: hosts))
+            let alarm = Alarm(.dnsFailing, message: .dnsFailing(on: table.node.me.name, hosts: hosts))
             board.set(hosts.isEmpty ? [] : [alarm], from: "dns")
         }
     }
@@ -77,7 +77,7 @@ final class NodeAlarms: Sendable {
     /// Takes up this node's address alarms from before a restart, which is no evidence that they are over.
     func restoreAddressRejections(from raised: [Alarm]) {
         let node = table.node.me.name
-        let kind = ClusterAlarm.Kind.addressRejected.rawValue
+        let kind = AlarmKind.addressRejected.name
         for alarm in raised where alarm.kind == kind && alarm.subject.node == node {
             guard let app = alarm.credentialID?.app, let errcode = alarm.message.errcode else { continue }
             let error = WeChatError(.addressRejected, errcode: errcode, app: app)

@@ -40,7 +40,7 @@ struct MemberAlarms {
 
         let nodes = members.filter { !$0.crashAges.isEmpty }.map(\.name)
         // It is urgent because the nodes may never survive the usual delay.
-        return [Alarm(.nodesCrashing(nodes, count: crashes.count), isUrgent: true)]
+        return [Alarm(.nodeCrashing, message: .nodesCrashing(nodes, count: crashes.count), isUrgent: true)]
     }
 
     /// The alarms about members that are not up, or are up but absent from the store.
@@ -56,10 +56,11 @@ struct MemberAlarms {
         for member in members.sorted(by: { $0.silence > $1.silence }) {
             var alarm: Alarm
             if member.state != .up {
-                alarm = Alarm(.nodeMissing(member, upCount: running.count, of: members.count))
+                let message = Message.nodeMissing(member, upCount: running.count, of: members.count)
+                alarm = Alarm(.nodeMissing, message: message)
             } else if !isOutage, !member.hasHeartbeat || member.status.faults.contains(.redis) {
                 // The node's own alarm has the same subject, and takes precedence because it has the cause.
-                alarm = Alarm(.nodeLacksRedis(member.name)).about(member.name)
+                alarm = Alarm(.nodeCannotReachRedis, message: .nodeLacksRedis(member.name)).about(member.name)
             } else {
                 continue
             }
@@ -77,15 +78,17 @@ struct MemberAlarms {
         let me = node.me
         var alarms: [Alarm] = []
         if me.faults.contains(.wechat) {
-            alarms.append(Alarm(.nodeCannotReachWeChat(me.name, failure: node.weChatFailure), name: me.name.rawValue))
+            let message = Message.nodeCannotReachWeChat(me.name, failure: node.weChatFailure)
+            alarms.append(Alarm(.nodeCannotReachWeChat, message: message, name: me.name.rawValue))
         }
         if me.faults.contains(.address) {
-            alarms.append(Alarm(.nodeNotAllowed(me.name, at: node.rejectedAddress, apps: me.rejectedApps)))
+            let message = Message.nodeNotAllowed(me.name, at: node.rejectedAddress, apps: me.rejectedApps)
+            alarms.append(Alarm(.nodeAddressRejected, message: message))
         }
         for peer in node.view.peers {
             guard let error = peer.requestError else { continue }
             let message = Message.peerUnreachable(peer.status, from: me.name, because: error)
-            alarms.append(Alarm(message, name: peer.name.rawValue))
+            alarms.append(Alarm(.peerUnreachable, message: message, name: peer.name.rawValue))
         }
         return alarms
     }

@@ -1,3 +1,4 @@
+import Alarms
 package import KeeperCore
 package import Localization
 import Storage
@@ -138,7 +139,7 @@ extension FetchFailure {
 extension Message {
     fileprivate static func noToken(_ app: CredentialID, cause: Message?) -> Message {
         Message(
-            code: "no-token",
+            code: AlarmKind.noToken.name,
             severity: .critical,
             summary: Localized(
                 en: "no valid \(app.noun)\(optional: cause, prefix: ": ")",
@@ -157,7 +158,7 @@ extension Message {
 
     fileprivate static func renewalFailed(_ app: CredentialID, cause: Message) -> Message {
         Message(
-            code: "renewal-failing",
+            code: AlarmKind.renewalFailing.name,
             severity: .warning,
             summary: Localized(en: "cannot renew the \(app.noun): \(cause)", zh: "\(app.noun) 刷新失败：\(cause)"),
             cause: cause
@@ -178,7 +179,7 @@ extension Message {
     }
 
     static let externalRotation = Message(
-        code: "external-rotation",
+        code: AlarmKind.externalRotation.name,
         severity: .warning,
         summary: Localized(
             en: "the token was invalidated early, probably because another program fetches tokens for this app",
@@ -199,7 +200,7 @@ extension Message {
     )
 
     static let externalRotationOnSingleNode = Message(
-        code: "external-rotation",
+        code: AlarmKind.externalRotation.name,
         severity: .warning,
         summary: Localized(
             en: "the token was invalidated early, probably because another program fetches tokens for this app",

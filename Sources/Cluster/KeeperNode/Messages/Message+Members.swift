@@ -1,3 +1,4 @@
+import Alarms
 import KeeperCore
 import Localization
 import Storage
@@ -6,7 +7,7 @@ import WeChatAPI
 extension Message {
     static func nodeMissing(_ node: ClusterMember, upCount: Int, of total: Int) -> Message {
         Message(
-            code: "node-missing",
+            code: AlarmKind.nodeMissing.name,
             severity: .warning,
             summary: Localized(
                 en: "\(upCount) of \(total) nodes up: \(node.whatHappened)",
@@ -21,7 +22,7 @@ extension Message {
 
     static func nodeLacksRedis(_ node: NodeName) -> Message {
         Message(
-            code: "node-cannot-reach-redis",
+            code: AlarmKind.nodeCannotReachRedis.name,
             severity: .warning,
             summary: Localized(
                 en: "node \(node) is running, but its heartbeats are not reaching Redis reliably",
@@ -36,7 +37,7 @@ extension Message {
 
     static func localOutage(on node: NodeName, because error: StoreError) -> Message {
         Message(
-            code: "node-cannot-reach-redis",
+            code: AlarmKind.nodeCannotReachRedis.name,
             severity: .warning,
             summary: Localized(
                 en: "node \(node) cannot use Redis (\(error.message)), but other nodes are working",
@@ -59,7 +60,7 @@ extension Message {
         default: break
         }
         return Message(
-            code: "node-cannot-reach-wechat",
+            code: AlarmKind.nodeCannotReachWeChat.name,
             severity: .warning,
             summary: Localized(
                 en: "node \(node) cannot reach WeChat",
@@ -74,7 +75,7 @@ extension Message {
 
     static func dnsFailing(on node: NodeName, hosts: [String]) -> Message {
         Message(
-            code: "dns-failing",
+            code: AlarmKind.dnsFailing.name,
             severity: .warning,
             summary: Localized(
                 en: "node \(node) gets no response from DNS, and can use only remembered addresses for \(list: hosts)",
@@ -96,7 +97,7 @@ extension Message {
             )
         }
         return Message(
-            code: "node-address-rejected",
+            code: AlarmKind.nodeAddressRejected.name,
             severity: .warning,
             summary: Localized(
                 en: """
@@ -116,7 +117,7 @@ extension Message {
         let error = failure.reason.text
         let remedy = adviceForReaching(peer, after: failure)
         return Message(
-            code: "peer-unreachable",
+            code: AlarmKind.peerUnreachable.name,
             severity: .critical,
             summary: Localized(
                 en: "node \(node) cannot reach node \(peer.name) at \(peer.address): \(error)",
@@ -144,7 +145,7 @@ extension Message {
 
     static func nodesCrashing(_ nodes: [NodeName], count: Int) -> Message {
         Message(
-            code: "node-crashing",
+            code: AlarmKind.nodeCrashing.name,
             severity: .critical,
             summary: Localized(
                 en: "wxkeeper has crashed \(count) times in the last hour, on \(list: nodes)",

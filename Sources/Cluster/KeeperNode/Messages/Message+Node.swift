@@ -1,3 +1,4 @@
+import Alarms
 package import KeeperCore
 package import Localization
 import Storage
@@ -62,7 +63,7 @@ extension Message {
 
     package static func redisUnreachable(cause: Message?) -> Message {
         Message(
-            code: "redis-unreachable",
+            code: AlarmKind.redisUnreachable.name,
             severity: .critical,
             summary: Localized(
                 en: "Redis is unreachable\(optional: cause, prefix: " (", suffix: ")")",
@@ -112,7 +113,7 @@ extension Message {
 
     package static func mirrorWriteFailed(cause: Message) -> Message {
         Message(
-            code: "mirror-write-failed",
+            code: AlarmKind.mirrorWriteFailed.name,
             severity: .warning,
             summary: Localized(
                 en: "cannot write some of the keys in apps[].publish: \(cause)",
@@ -123,7 +124,7 @@ extension Message {
     }
 
     package static let inDoubt = Message(
-        code: "in-doubt",
+        code: AlarmKind.inDoubt.name,
         severity: .warning,
         summary: Localized(
             en: "the token may be invalid and is about to be replaced",

@@ -212,7 +212,7 @@ package actor SecretRotator {
         if let sweepError {
             problems.append(.reencryptionFailing(on: state.me.name, because: sweepError))
         }
-        alarmBoard.set(problems.map { Alarm($0, kind: "secret-rotation", name: $0.code) }, from: "secrets")
+        alarmBoard.set(problems.map { Alarm(.secretRotation, message: $0, name: $0.code) }, from: "secrets")
     }
 }
 

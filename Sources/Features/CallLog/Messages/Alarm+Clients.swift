@@ -5,8 +5,9 @@ package import Localization
 /// Alarms about one client, whose id is their subject's name.
 extension Alarm {
     static func clientExpiring(_ client: String, lastDay: String) -> Alarm {
-        let message = Message(
-            code: "client-expiring",
+        var alarm = Alarm(
+            .clientExpiring,
+            name: client,
             severity: .warning,
             summary: Localized(
                 en: "client \(client) is in use, and expires at the end of \(lastDay) (UTC)",
@@ -15,15 +16,14 @@ extension Alarm {
             advice: Localized(en: "if it is needed after that, set a later date", zh: "如果之后还要使用，请延长有效期")
                 + .howToChange(client: client, option: "--until")
         )
-        var alarm = Alarm(message, name: client).owned(by: .client(client))
         alarm.reminderInterval = .seconds(86_400)
-        return alarm
+        return alarm.owned(by: .client(client))
     }
 
     /// The text has no current count, so that it is the same on every node.
     static func dailyCallsLow(_ client: String, budget: Int, percent: Int) -> Alarm {
         let message = Message(
-            code: "daily-calls",
+            code: Message.dailyCallsCode,
             severity: .warning,
             summary: Localized(
                 en: "client \(client) has used \(percent)% of today's calls (limits.daily-calls: \(budget))",
@@ -44,7 +44,7 @@ extension Alarm {
     }
 
     private static func dailyCalls(_ message: Message, client: String) -> Alarm {
-        var alarm = Alarm(message, name: client, isUrgent: true).owned(by: .client(client))
+        var alarm = Alarm(.dailyCalls, message: message, name: client, isUrgent: true).owned(by: .client(client))
         alarm.reminderInterval = .seconds(86_400)
         return alarm
     }
@@ -52,7 +52,7 @@ extension Alarm {
 
 extension Message {
     /// The code of both the alarm and the error for a call over the budget.
-    package static let dailyCallsCode = "daily-calls"
+    package static let dailyCallsCode = AlarmKind.dailyCalls.name
 
     static func dailyCallsHeld(client: String, budget: Int) -> Message {
         Message(

@@ -10,7 +10,8 @@ extension Alarm {
         let clients = shares.list
         var message: Message = isDaily ? .quotaExceeded(by: call, clients) : .calledTooOften(by: call, clients)
         message.errcode = call.errcode
-        var alarm = Alarm(message, about: CredentialID(AppID(call.app)), name: call.path, isUrgent: isDaily)
+        let token = CredentialID(AppID(call.app))
+        var alarm = Alarm(.quotaExceeded, message: message, about: token, name: call.path, isUrgent: isDaily)
         alarm.remedy = isDaily ? "daily" : nil
         // The heaviest users are those of the whole day.
         alarm.factsSince = BeijingDay(of: call.at).startMilliseconds
@@ -19,7 +20,7 @@ extension Alarm {
 
     /// The node cannot write calls or usage counts to the store.
     package static func callLogFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
-        var alarm = Alarm(.callLogFailing(on: node, because: error))
+        var alarm = Alarm(.callLogFailing, message: .callLogFailing(on: node, because: error))
         alarm.isLogged = false
         return alarm
     }
@@ -28,7 +29,7 @@ extension Alarm {
 extension Message {
     static func quotaExceeded(by call: CallRecord, _ clients: Localized?) -> Message {
         Message(
-            code: "quota-exceeded",
+            code: AlarmKind.quotaExceeded.name,
             severity: .critical,
             summary: Localized(
                 en: """
@@ -52,7 +53,7 @@ extension Message {
 
     static func calledTooOften(by call: CallRecord, _ clients: Localized?) -> Message {
         Message(
-            code: "quota-exceeded",
+            code: AlarmKind.quotaExceeded.name,
             severity: .warning,
             summary: Localized(
                 en: """
@@ -97,7 +98,7 @@ extension Message {
     package static func callLogFailing(on node: NodeName?, because error: StoreError) -> Message {
         let cause = error.message(for: feature)
         return Message(
-            code: "call-log-failing",
+            code: AlarmKind.callLogFailing.name,
             severity: .warning,
             summary: Localized(
                 en: "calls\(optional: node, prefix: " on node ") are being served but not recorded: \(cause)",

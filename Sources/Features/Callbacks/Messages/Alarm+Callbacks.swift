@@ -11,8 +11,10 @@ extension Alarm {
         age: Duration,
         _ cause: Message?
     ) -> Alarm {
-        let message = Message(
-            code: "events-waiting",
+        let alarm = Alarm(
+            .eventsWaiting,
+            name: subscriber.description,
+            isUrgent: true,
             severity: .warning,
             summary: Localized(
                 en: """
@@ -30,7 +32,7 @@ extension Alarm {
             consequence: Localized(en: "events are kept for 14 days", zh: "事件最多保留 14 天"),
             cause: cause
         )
-        return Alarm(message, name: subscriber.description, isUrgent: true).owned(by: subscriber)
+        return alarm.owned(by: subscriber)
     }
 
     /// The node does not deliver to a subscriber, because its `subscriber-networks` no longer allow the URL.
@@ -38,8 +40,9 @@ extension Alarm {
         let cause = DeliveryFailure.blocked
         let url = subscriber.destination.label
         let retention = Localized(en: "events are kept for 14 days", zh: "事件最多保留 14 天")
-        let message = Message(
-            code: "subscriber-blocked",
+        let alarm = Alarm(
+            .subscriberBlocked,
+            name: subscriber.id.description,
             severity: .critical,
             summary: Localized(
                 en: "node \(node) has stopped delivering to subscriber \(subscriber.id) at \(url): \(cause.message)",
@@ -48,13 +51,15 @@ extension Alarm {
             advice: cause.advice,
             consequence: subscriber.replies == .only ? nil : retention
         )
-        return Alarm(message, name: subscriber.id.description).owned(by: subscriber.id)
+        return alarm.owned(by: subscriber.id)
     }
 
     /// Events were dropped in the last hour because of the size or age limit.
     package static func eventsLost(_ subscriber: Subscriber.ID, count: Int) -> Alarm {
-        let message = Message(
-            code: "events-lost",
+        let alarm = Alarm(
+            .eventsLost,
+            name: subscriber.description,
+            isUrgent: true,
             severity: .critical,
             summary: Localized(
                 en: """
@@ -68,13 +73,15 @@ extension Alarm {
                 zh: "请恢复该程序，或者清空它的积压；调大 node.inbox-size 可以容纳更多积压"
             )
         )
-        return Alarm(message, name: subscriber.description, isUrgent: true).owned(by: subscriber)
+        return alarm.owned(by: subscriber)
     }
 
     /// A node has been down for a minute, and its inbox holds events that are not in Redis.
     package static func eventsStranded(_ node: NodeName, count: Int) -> Alarm {
-        let message = Message(
-            code: "events-waiting",
+        Alarm(
+            .eventsWaiting,
+            name: node.rawValue,
+            isUrgent: true,
             severity: .warning,
             summary: Localized(
                 en: "node \(node) is not running, and its disk holds events that are not in Redis (\(count))",
@@ -88,13 +95,13 @@ extension Alarm {
                 zh: "请用它的 node.state 目录启动一个节点；如果磁盘已经损毁，请执行 `wxkeeper node remove \(node) --force`"
             )
         )
-        return Alarm(message, name: node.rawValue, isUrgent: true)
     }
 
     /// A pull subscriber has used up its share of Redis, so new events stay on the nodes' disks.
     package static func queueFull(_ subscriber: Subscriber.ID) -> Alarm {
-        let message = Message(
-            code: "inbox-filling",
+        let alarm = Alarm(
+            .inboxFilling,
+            name: subscriber.description,
             severity: .warning,
             summary: Localized(
                 en: "the Redis queue for subscriber \(subscriber) is full",
@@ -112,13 +119,13 @@ extension Alarm {
                 zh: "后续事件暂存在各节点的磁盘上，队列有空位后才能拉取"
             )
         )
-        return Alarm(message, name: subscriber.description).owned(by: subscriber)
+        return alarm.owned(by: subscriber)
     }
 
     /// This node cannot queue events in Redis, even though the token store is working.
     package static func queueFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
-        let message = Message(
-            code: "inbox-failing",
+        Alarm(
+            .inboxFailing,
             severity: .warning,
             summary: Localized(
                 en: "node \(node) cannot queue events in Redis: \(Message.inboxCause(error))",
@@ -127,13 +134,12 @@ extension Alarm {
             consequence: queueOutageConsequence,
             cause: .inboxCause(error)
         )
-        return Alarm(message)
     }
 
     /// Redis ran out of memory, so the node deleted the queues and paused queuing for ten minutes.
     package static func queueSuspended(_ node: NodeName) -> Alarm {
-        let message = Message(
-            code: "inbox-failing",
+        Alarm(
+            .inboxFailing,
             severity: .warning,
             summary: Localized(
                 en: """
@@ -148,13 +154,12 @@ extension Alarm {
             ),
             consequence: queueOutageConsequence
         )
-        return Alarm(message)
     }
 
     /// The inbox is at least half full.
     package static func inboxFilling(_ node: NodeName, percent: Int) -> Alarm {
-        let message = Message(
-            code: "inbox-filling",
+        Alarm(
+            .inboxFilling,
             severity: .warning,
             summary: Localized(
                 en: "undelivered events use \(percent)% of node.inbox-size on node \(node)",
@@ -169,13 +174,14 @@ extension Alarm {
                 zh: "达到上限后，该订阅方最早的事件会被丢弃"
             )
         )
-        return Alarm(message)
     }
 
     /// The node cannot store pushes, and so does not acknowledge them.
     package static func inboxFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
-        let message = Message(
-            code: "inbox-failing",
+        // The name distinguishes this from the Redis alarms, which are of the same kind.
+        Alarm(
+            .inboxFailing,
+            name: "inbox",
             severity: .critical,
             summary: Localized(
                 en: "node \(node) cannot store events on its disk: \(Message.inboxCause(error))",
@@ -187,14 +193,14 @@ extension Alarm {
             ),
             cause: .inboxCause(error)
         )
-        // The name distinguishes this from the Redis alarms, which use the same code.
-        return Alarm(message, name: "inbox")
     }
 
     /// A node restarted with a new inbox, and the old one held events that are not in Redis.
     package static func inboxReplaced(_ node: NodeName, count: Int) -> Alarm {
-        let message = Message(
-            code: "events-lost",
+        Alarm(
+            .eventsLost,
+            name: node.rawValue,
+            isUrgent: true,
             severity: .critical,
             summary: Localized(
                 en: "node \(node) started with a new inbox, and events were left in the old one (\(count))",
@@ -205,13 +211,13 @@ extension Alarm {
                 zh: "如果原来的 node.state 目录还在，请用它启动一个节点"
             )
         )
-        return Alarm(message, name: node.rawValue, isUrgent: true)
     }
 
     /// The node found a damaged or replaced inbox in the last hour, and recovered the readable events.
     package static func fileDamaged(_ node: NodeName) -> Alarm {
-        let message = Message(
-            code: "events-lost",
+        Alarm(
+            .eventsLost,
+            isUrgent: true,
             severity: .critical,
             summary: Localized(
                 en: "inbox.sqlite on node \(node) was corrupted or replaced, so events may have been lost",
@@ -224,7 +230,6 @@ extension Alarm {
                 zh: "请检查磁盘；节点已恢复能读出的事件，原文件保留在 node.state 目录，后缀为 .damaged"
             )
         )
-        return Alarm(message, isUrgent: true)
     }
 
     private static let queueOutageConsequence = Localized(

@@ -17,8 +17,8 @@ extension Alarm {
 
         let direction = lead > 0 ? Localized(en: "ahead of", zh: "快") : Localized(en: "behind", zh: "慢")
         let other = times.weChat == nil ? Localized(en: "Redis", zh: " Redis ") : Localized(en: "WeChat", zh: "微信")
-        let message = Message(
-            code: "clock-wrong",
+        return Alarm(
+            .clockWrong,
             severity: .warning,
             summary: Localized(
                 en: "the clock of node \(node) is \(error) \(direction) \(other)'s",
@@ -29,13 +29,13 @@ extension Alarm {
                 zh: "请为这台机器开启 NTP 同步；如果它的时间没错，请校准 Redis 所在的机器"
             )
         )
-        return Alarm(message)
     }
 
     /// The latest request from WeChat was signed with keys that have been replaced.
     static func previousKeysInUse(_ app: AppID, timeLeft: Duration) -> Alarm {
-        let message = Message(
-            code: "callback-keys-old",
+        let alarm = Alarm(
+            .callbackKeysOld,
+            name: app.rawValue,
             severity: .warning,
             summary: Localized(
                 en: "WeChat still uses the previous callback keys of app \(app), which end in \(timeLeft)",
@@ -44,13 +44,15 @@ extension Alarm {
             advice: saveNewKeys,
             consequence: Localized(en: "after that, its pushes are rejected and lost", zh: "失效后推送会被拒绝并丢失")
         )
-        return Alarm(message, name: app.rawValue).owned(by: .app(app))
+        return alarm.owned(by: .app(app))
     }
 
     /// The previous keys have ended, and WeChat has not used the current ones yet.
     static func previousKeysEnded(_ app: AppID) -> Alarm {
-        let message = Message(
-            code: "callback-keys-old",
+        let alarm = Alarm(
+            .callbackKeysOld,
+            name: app.rawValue,
+            isUrgent: true,
             severity: .critical,
             summary: Localized(
                 en: "the previous callback keys of app \(app) have ended, and WeChat has not used the new ones yet",
@@ -59,7 +61,7 @@ extension Alarm {
             advice: saveNewKeys,
             consequence: Localized(en: "until then, its pushes are rejected and lost", zh: "在此之前，推送会被拒绝并丢失")
         )
-        return Alarm(message, name: app.rawValue, isUrgent: true).owned(by: .app(app))
+        return alarm.owned(by: .app(app))
     }
 
     private static let saveNewKeys = Localized(

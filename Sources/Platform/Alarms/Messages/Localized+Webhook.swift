@@ -84,12 +84,10 @@ extension Localized {
 }
 
 extension Alarm {
-    static var webhookKind: String { "webhook-failing" }
-
     /// The webhook also receives this alarm once it recovers, so the text must still be true then.
     package static func webhookFailing(on node: NodeName, error: String) -> Alarm {
-        let message = Message(
-            code: "webhook-failing",
+        var alarm = Alarm(
+            .webhookFailing,
             severity: .warning,
             summary: Localized(
                 en: "node \(node) could not deliver its last message to the alarm webhook: \(error)",
@@ -97,7 +95,6 @@ extension Alarm {
             ),
             advice: .webhookAdvice
         )
-        var alarm = Alarm(message)
         alarm.isLogged = false
         return alarm
     }

@@ -16,7 +16,7 @@ extension Message {
         let total = group.map(\.streak.served).reduce(failed, +)
 
         return Message(
-            code: "requests-failing",
+            code: AlarmKind.requestsFailing.name,
             severity: first.series.canPage ? .critical : .warning,
             summary: Localized(
                 en: "\(list: kinds) are failing for \(programs), \(failed) of the last \(total): \(cause)",

@@ -41,7 +41,7 @@ package struct Notifier: Sendable {
         self.node = node
         agenda.merge(log, at: .origin - age)
         // A restart is no evidence that the webhook works.
-        alarm = log.raisedAlarms.first { $0.kind == Alarm.webhookKind && $0.subject.node == node }
+        alarm = log.raisedAlarms.first { $0.kind == AlarmKind.webhookFailing.name && $0.subject.node == node }
     }
 
     package var log: NotificationLog { agenda.log }
@@ -148,6 +148,6 @@ package struct Notifier: Sendable {
 
 extension AlarmReport {
     fileprivate func isAboutWebhook(of node: NodeName) -> Bool {
-        kind == Alarm.webhookKind && alarms[0].subject.node == node
+        kind == AlarmKind.webhookFailing.name && alarms[0].subject.node == node
     }
 }

@@ -38,7 +38,8 @@ extension Alarm {
         let first = group[0]
         let isAboutOneApp = group.allSatisfy { $0.series.app == first.series.app }
         let app = isAboutOneApp ? first.series.app.flatMap(directory.app(id:)) : nil
-        self.init(.requestsFailing(group), about: app.map { CredentialID($0.id) }, isUrgent: true)
+        let token = app.map { CredentialID($0.id) }
+        self.init(.requestsFailing, message: .requestsFailing(group), about: token, isUrgent: true)
         series = Set(group.map(\.series.name))
         // The name must not change as more of the group becomes due, or the alarm would be sent again.
         subject.name = series.min()

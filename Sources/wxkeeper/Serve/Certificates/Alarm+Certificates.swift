@@ -10,8 +10,10 @@ extension Alarm {
     /// A certificate that the node presents, or one in its chain, expires soon.
     package static func certificateExpiring(_ node: NodeName, _ role: CertificateRole, timeLeft: Duration) -> Alarm {
         let time = formatTimeLeft(timeLeft)
-        let message = Message(
-            code: "certificate-expiring",
+        var alarm = Alarm(
+            .certificateExpiring,
+            name: role.rawValue,
+            isUrgent: true,
             severity: .warning,
             summary: Localized(
                 en: "the certificate in \(role) on node \(node) expires in \(time)",
@@ -19,15 +21,17 @@ extension Alarm {
             ),
             advice: renewalAdvice
         )
-        var alarm = expiryAlarm(message, of: role)
+        alarm.isLogged = false
         // Remind daily. The alarm fires two weeks before expiry, and people would learn to ignore hourly reminders.
         alarm.reminderInterval = Schedule.day
         return alarm
     }
 
     package static func certificateExpired(_ node: NodeName, _ role: CertificateRole) -> Alarm {
-        let message = Message(
-            code: "certificate-expired",
+        var alarm = Alarm(
+            .certificateExpired,
+            name: role.rawValue,
+            isUrgent: true,
             severity: .critical,
             summary: Localized(
                 en: "the certificate in \(role) on node \(node) has expired",
@@ -35,7 +39,7 @@ extension Alarm {
             ),
             advice: renewalAdvice
         )
-        var alarm = expiryAlarm(message, of: role)
+        alarm.isLogged = false
         alarm.remedy = "expired"
         return alarm
     }
@@ -47,8 +51,9 @@ extension Alarm {
         _ failure: CertificateFailure
     ) -> Alarm {
         let cause = failure.summary(for: role)
-        let message = Message(
-            code: "certificate-unusable",
+        var alarm = Alarm(
+            .certificateUnusable,
+            name: role.rawValue,
             severity: .warning,
             summary: Localized(
                 en: """
@@ -63,14 +68,6 @@ extension Alarm {
                 zh: "节点会自动重试；修复之前请不要重启"
             )
         )
-        var alarm = Alarm(message, name: role.rawValue)
-        alarm.isLogged = false
-        return alarm
-    }
-
-    private static func expiryAlarm(_ message: Message, of role: CertificateRole) -> Alarm {
-        var alarm = Alarm(message, name: role.rawValue, isUrgent: true)
-        alarm.subject.topic = "certificate-expiry"
         alarm.isLogged = false
         return alarm
     }
@@ -94,7 +91,7 @@ extension Message {
     /// A reload has applied everything but the certificates, whose paths have changed.
     static func certificateRejected(_ node: NodeName, _ role: CertificateRole, _ cause: CertificateFailure) -> Message {
         Message(
-            code: "reload-failed",
+            code: AlarmKind.reloadFailed.name,
             severity: .critical,
             summary: Alarm.certificateUnusable(node, role, cause).message.summary,
             advice: cause.advice,

@@ -42,7 +42,7 @@ struct SingleNodeRotator: Sendable {
     func run() async {
         while let error = await rotate(), !Task.isCancelled {
             let message = Message.rotationUnfinished(on: node.id, because: error)
-            alarmBoard.set([Alarm(message, kind: "secret-rotation", name: message.code)], from: Self.alarmSource)
+            alarmBoard.set([Alarm(.secretRotation, message: message, name: message.code)], from: Self.alarmSource)
             _ = await Task.pause(for: Self.retryPause)
         }
         alarmBoard.set([], from: Self.alarmSource)
