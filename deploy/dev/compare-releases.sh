@@ -11,11 +11,11 @@
 set -euo pipefail
 root=$(realpath "$(dirname "$0")/../..")
 
-# Version 1.0.0-rc.1, which has no tag.
-first_release=e1a7790f
+# Version 1.0.0-rc.2, the last release without a tag.
+untagged_release=ed0339c0
 
 last_release() {
-    git -C "$root" describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null || echo "$first_release"
+    git -C "$root" describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null || echo "$untagged_release"
 }
 
 # Builds a revision with its own scripts, unless an earlier run has done so, and sets `previous` to its program.

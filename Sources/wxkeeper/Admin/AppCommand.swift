@@ -144,8 +144,7 @@ struct AppCommand: ParsableCommand {
 
     struct Remove: AsyncParsableCommand {
         private struct Reply: Decodable {
-            /// Nil if the node runs an older version.
-            let listedInFile: [String]?
+            let listedInFile: [String]
         }
 
         static let configuration = CommandConfiguration(
@@ -168,8 +167,8 @@ struct AppCommand: ParsableCommand {
             }
             let response = try await node.delete(path(of: appid))
             let reply: Reply = try node.body(of: response)
-            if let clients = reply.listedInFile, !clients.isEmpty {
-                Terminal.warn(AdminPhrase.listedInFile(appid, by: clients).translated)
+            if !reply.listedInFile.isEmpty {
+                Terminal.warn(AdminPhrase.listedInFile(appid, by: reply.listedInFile).translated)
             }
             try node.printChange(response) { (_: Reply) in AdminPhrase.removedApp(appid).translated }
         }

@@ -275,8 +275,7 @@ private struct ClientReply: Decodable {
     let until: String?
     /// Nil unless the client has `limits.daily-calls`.
     let dailyCallsUsed: Int?
-    /// Nil if the node runs an older version.
-    let suspended: Bool?
+    let suspended: Bool
 }
 
 private struct ClientList: Decodable {
@@ -292,7 +291,7 @@ private struct ClientList: Decodable {
                     client.source.rawValue,
                     client.can.joined(separator: ","),
                     client.appsText,
-                    client.suspended == true ? AdminPhrase.keySuspended.translated : key.terminalText,
+                    client.suspended ? AdminPhrase.keySuspended.translated : key.terminalText,
                     key.createdBy ?? "-",
                     client.changedBy ?? "-",
                     key.lastUseText,

@@ -8,9 +8,8 @@ import KeeperCore
 /// The fields common to all responses to change requests.
 struct ChangeReply: Decodable {
     let pending: [String]
-    /// Nil if the node runs an older version.
-    let removesAccess: Bool?
-    /// Nil if the node runs an older version, or the change is a removal.
+    let removesAccess: Bool
+    /// Nil if the change is a removal.
     let changed: Bool?
     let withoutRedis: Bool?
 }
@@ -83,7 +82,7 @@ extension RemoteOptions {
         guard !reply.pending.isEmpty else { return }
 
         Terminal.warn(AdminPhrase.pending(nodes: reply.pending).translated)
-        if reply.removesAccess == true { throw ExitCode.failure }
+        if reply.removesAccess { throw ExitCode.failure }
     }
 
     private static func query(isForced: Bool) -> [(name: String, value: String)] {

@@ -9,12 +9,11 @@ package enum AdminPhrase {
         return Localized(
             en: """
                 not yet confirmed by \(list); such a node keeps using the old keys and settings until it reaches Redis \
-                or a node that has the change. An older version may need an upgrade first. If it is retired, run \
-                `wxkeeper node remove NAME`
+                or a node that has the change. If it is retired, run `wxkeeper node remove NAME`
                 """,
             zh: """
                 以下节点尚未确认：\(list)。它们连上 Redis 或已同步的节点后会自动生效，在此之前仍使用旧的密钥和配置。\
-                旧版本的节点可能需要先升级。如果节点已停用，请用 `wxkeeper node remove NAME` 移除
+                如果节点已停用，请用 `wxkeeper node remove NAME` 移除
                 """
         )
     }

@@ -73,7 +73,7 @@ struct HistoryCommand: AsyncParsableCommand {
     }
 
     private func describe(_ history: HistoryDocument) -> String {
-        let entries = history.terms + history.rotations + history.changes + (history.logins ?? [])
+        let entries = history.terms + history.rotations + history.changes + history.logins
 
         var table = TextTable(columns: RemotePhrase.historyColumns)
         for entry in entries.sorted(by: { $0.atMs > $1.atMs }) {

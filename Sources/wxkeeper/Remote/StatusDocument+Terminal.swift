@@ -12,7 +12,7 @@ extension StatusDocument {
         if let secondarySecret {
             paragraphs.append(secondarySecret.terminalText)
         }
-        paragraphs += notes ?? []
+        paragraphs += notes
         paragraphs.append(nodesText)
         paragraphs.append(appsText)
         return paragraphs.joined(separator: "\n\n")

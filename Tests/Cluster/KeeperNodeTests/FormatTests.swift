@@ -130,7 +130,7 @@ import Testing
         #"{"discardEvents": {"of": {"app": "hr", "corporation": "ww1", "name": "crm"}}}"#,
         """
         {"catchUp": {"_0": {"author": "ops", "changedAt": 1, "name": {"item": {"_0": {"app": {"_0": "wx1"}}}},
-          "version": {"counter": 1000, "id": 7}}}}
+          "version": {"counter": 1000, "id": 7}}, "from": "b"}}
         """,
         """
         {"catchUp": {"_0": {"author": "ops", "changedAt": 1, "name": {"key": {"digest": "ff"}},

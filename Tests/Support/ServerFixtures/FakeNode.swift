@@ -183,7 +183,7 @@ final class FakeNode: NodeView, TokenSource, Diagnostics, Operations, Auditor, D
     }
 
     func end(_ session: ConsoleSession) -> [NodeName] { [] }
-    func catchUp(with header: RegistryEntry.Header, from sender: NodeName?) -> Bool { false }
+    func catchUp(with header: RegistryEntry.Header, from sender: NodeName) -> Bool { false }
 
     func read(_ id: CredentialID) -> TokenReading {
         guard let credential = snapshot.credentials[id] else { return .unknownApp }

@@ -129,8 +129,7 @@ package struct ClusterStatus: Decodable, Sendable {
                 Localized(en: "node \(node.name) is degraded: \(faults)", zh: "节点 \(node.name) 存在故障：\(faults)")
             )
         }
-        let haveSameBuild = Set(nodes.map(\.version)).count <= 1 && Set(nodes.map { $0.accounts == nil }).count <= 1
-        if !haveSameBuild {
+        if Set(nodes.map(\.version)).count > 1 {
             obstacles.append(Localized(en: "the nodes' versions differ", zh: "各节点的版本不一致"))
         } else if let difference = Self.difference(of: differingNodes(in: \.accounts)) {
             // A node that differs only in a secret or a client can lead safely, and its turn shows whether it is wrong.

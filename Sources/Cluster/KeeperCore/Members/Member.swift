@@ -27,7 +27,7 @@ package struct Member: Hashable, Codable, Sendable {
     /// Other nodes use it to tell whether this one fetches everything they need. `inventoryDigest` is not suitable for
     /// that, because it also covers clients, secrets and other settings.
     package var appsDigest: UInt64 = 0
-    /// Like `appsDigest`, but also covers each `CredentialSpec.account`, and nil in older versions.
+    /// Like `appsDigest`, but also covers each `CredentialSpec.account`.
     ///
     /// Nodes with the same value can serve each other's tokens. It covers secrets, so never display it.
     package var accountsDigest: Fingerprint?
@@ -36,7 +36,7 @@ package struct Member: Hashable, Codable, Sendable {
     ///
     /// It covers secrets, so never display it.
     package var inventoryDigest: Fingerprint?
-    /// A hash of the run-time changes that it knows, set by the shell, and nil in older versions.
+    /// A hash of the run-time changes that it knows, set by the shell.
     ///
     /// It covers secrets too.
     package var registryDigest: UInt64?
@@ -50,7 +50,7 @@ package struct Member: Hashable, Codable, Sendable {
     package var sections: [String] = []
     /// Whether it has seen keys in use, and cannot write that to the store.
     ///
-    /// Set by the shell, and nil in older versions.
+    /// Set by the shell.
     package var hasUnsavedKeyUses: Bool?
     /// When the node ticked, on the store's clock.
     ///

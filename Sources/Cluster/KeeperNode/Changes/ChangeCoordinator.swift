@@ -66,7 +66,7 @@ struct ChangeCoordinator: DirectoryEditor {
         return await confirmations(of: header, revoking: nil).members(that: .pending)
     }
 
-    func catchUp(with header: RegistryEntry.Header, from sender: NodeName?) async -> Bool {
+    func catchUp(with header: RegistryEntry.Header, from sender: NodeName) async -> Bool {
         await puller.catchUp(with: header, from: sender)
     }
 
@@ -148,9 +148,6 @@ struct ChangeCoordinator: DirectoryEditor {
         toApply header: RegistryEntry.Header,
         revoking client: String?
     ) async -> Confirmation {
-        // A peer without a digest reads only Redis. It would confirm if it had any later version of the entry.
-        guard other.registryDigest != nil || registrar.state.storeError == nil else { return .pending }
-
         let me = table.node.me.name
         guard await peers.hasApplied(header, from: me, at: other, timeout: Self.peerTimeout) else { return .pending }
         guard let client else { return .confirmed }

@@ -61,10 +61,10 @@ final class PeerPuller: Sendable {
     }
 
     /// Gets another node's entry from that node or from the store, and returns whether it arrived within two seconds.
-    func catchUp(with header: RegistryEntry.Header, from sender: NodeName?) async -> Bool {
+    func catchUp(with header: RegistryEntry.Header, from sender: NodeName) async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { await self.registrar.catchUp(with: header) }
-            if let sender, let member = table.node.view[sender]?.member {
+            if let member = table.node.view[sender]?.member {
                 group.addTask { await self.pull(from: member, timeout: Self.urgentTimeout) }
             }
             defer { group.cancelAll() }
@@ -73,7 +73,7 @@ final class PeerPuller: Sendable {
     }
 
     private var respondingPeers: [Member] {
-        table.node.view.peers.filter { $0.isResponding && $0.member.registryDigest != nil }.map(\.member)
+        table.node.view.peers.filter(\.isResponding).map(\.member)
     }
 
     /// Returns whether a pull from this peer is due, and if so, marks it as running.

@@ -13,5 +13,5 @@ package protocol DirectoryEditor: Sendable {
     func end(_ session: ConsoleSession) async -> [NodeName]
 
     /// Waits up to two seconds for this node to apply another node's change, and returns whether it did.
-    func catchUp(with header: RegistryEntry.Header, from sender: NodeName?) async -> Bool
+    func catchUp(with header: RegistryEntry.Header, from sender: NodeName) async -> Bool
 }

@@ -23,8 +23,8 @@ struct PeerRequest: Codable {
         case testFetches
         /// The sender has committed this entry, and is waiting for the recipient to apply it.
         ///
-        /// `from` is the sender's name, and nil in a request from an older version.
-        case catchUp(RegistryEntry.Header, from: NodeName?)
+        /// `from` is the sender's name.
+        case catchUp(RegistryEntry.Header, from: NodeName)
         /// The sender's registry has this digest, and it asks for the entries that it may lack.
         case entries(missingFrom: RegistryDigest)
         /// The sender has revoked this client's keys, and asks whether the recipient's file gives it another.

@@ -9,8 +9,7 @@ package struct HistoryDocument: Codable, Sendable {
     package var terms: [Entry]
     package var rotations: [Entry]
     package var changes: [Entry]
-    /// Nil in older versions.
-    package var logins: [Entry]?
+    package var logins: [Entry]
     /// Why the lists have only what clients have done.
     package var error: String?
 

@@ -117,8 +117,7 @@ struct StatusBuilder {
     private var notes: [Message] {
         var notes: [Message] = []
         let running = members.filter { $0.state == .up }.map(\.member)
-        // An older version does not say when it has fetched.
-        let unproven = running.filter { $0.fetchedAt == nil && $0.accountsDigest != nil }.map(\.name)
+        let unproven = running.filter { $0.fetchedAt == nil }.map(\.name)
         if !isConfined, running.count > 1, !unproven.isEmpty, !status.credentials.isEmpty {
             notes.append(.neverFetched(nodes: unproven))
         }

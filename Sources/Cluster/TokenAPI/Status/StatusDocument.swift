@@ -42,8 +42,8 @@ package struct StatusDocument: Codable, Sendable {
     package var client: String
     /// The apps that the client may use, or nil for all.
     package var clientApps: [String]?
-    /// Whether it sees only those apps, and nil in older versions.
-    package var isConfined: Bool?
+    /// Whether it sees only those apps.
+    package var isConfined: Bool
     /// Whether that client may use `/operate`.
     package var canOperate: Bool
     /// Whether that client may change apps and clients.
@@ -51,11 +51,9 @@ package struct StatusDocument: Codable, Sendable {
     /// False while the node cannot reach the store or write to `node.state`.
     package var acceptsChanges: Bool
     /// Whether it can revoke a key or remove a subscriber, which needs no Redis.
-    ///
-    /// Nil in older versions.
-    package var acceptsRevocations: Bool?
-    /// Facts that are worth knowing but are no problems, and nil in older versions.
-    package var notes: [String]?
+    package var acceptsRevocations: Bool
+    /// Facts that are worth knowing but are no problems.
+    package var notes: [String]
     /// The real time between a token's routine checks, if the number of apps makes it longer than `wechat.watch`.
     package var watchSeconds: Int64?
     /// Nil unless a running node has a `cluster.secondary-secret`.

@@ -194,7 +194,7 @@ export async function showRemoveApp(app) {
     const receipt = await request("DELETE", adminPath("apps", app.appid, isForced));
     location.hash = href("apps");
     const text = t("Requests for this app are now rejected.", "已停止为该应用提供服务。");
-    const listed = receipt.listed_in_file ?? [];
+    const listed = receipt.listed_in_file;
     const note = listed.length > 0 && notice("warning", t(
       `These clients in the configuration file still list it: ${listed.join(", ")}. Remove it there too.`,
       `配置文件里的以下客户端仍列有该应用，请一并删除：${listed.join("、")}。`,

@@ -18,7 +18,7 @@ export function nodesView() {
   const terms = loaded(historyResource(), data => eventList(data.terms, 10));
   return [
     viewHeader(t("Nodes", "节点"), subtitle, canStepDown && button(t("Step down", "切换 leader"), showStepDown)),
-    card("nodes", null, null, nodeTable(), (status.notes ?? []).map(note => element("p.aside", formatMessage(note)))),
+    card("nodes", null, null, nodeTable(), status.notes.map(note => element("p.aside", formatMessage(note)))),
     status.secondary_secret && rotationCard(status.secondary_secret),
     element("div.columns", card("terms", t("Leader and node history", "leader 切换和节点记录"), null, terms), alarmsCard()),
   ];
