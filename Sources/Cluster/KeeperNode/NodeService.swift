@@ -212,7 +212,7 @@ package final class NodeService: Sendable {
             group.addTask { await self.puller.run() }
             group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
-            group.addTask { await self.historyReader.importChanges() }
+            group.addTask { await self.importLegacyChanges() }
             group.addTask { await self.mirrors.run(knowsAllApps: self.knowsAllApps) }
             group.addTask { await self.memberMonitor.run() }
             group.addTask { await self.alarmMonitor.run() }
@@ -327,6 +327,10 @@ package final class NodeService: Sendable {
     private func knowsAllApps() -> Bool {
         guard registrar.state.storeError == nil else { return false }
         return table.node.differingPeers.isEmpty
+    }
+
+    private func importLegacyChanges() async {
+        await LegacyChanges(history: historyReader, registrar: registrar).copyToAuditTrail()
     }
 
     private func watchRegistry() async {

@@ -12,7 +12,6 @@ struct HistoryReader: Sendable {
     private typealias Outcome = Result<[HistoryEntry], StoreError>
 
     private static let timeout = Duration.seconds(2)
-    private static let importRetryPause = Duration.seconds(5)
     private static let shortLength = HistoryList.terms.capacity
     private static let fullLength = HistoryList.rotations.capacity
 
@@ -40,15 +39,6 @@ struct HistoryReader: Sendable {
         return history
     }
 
-    /// Copies the changes that format 1 kept in the store to the audit trail, as soon as the store responds.
-    func importChanges() async {
-        repeat {
-            if let changes = try? await load(.changes, length: .max) {
-                return await registrar.importRecords(changes)
-            }
-        } while await Task.pause(for: Self.importRetryPause)
-    }
-
     private func load(length: Int) async -> Outcome {
         do {
             let terms = try await load(.terms, length: length)
@@ -58,7 +48,8 @@ struct HistoryReader: Sendable {
         }
     }
 
-    private func load(_ list: HistoryList, length: Int) async throws(StoreError) -> [HistoryEntry] {
+    /// Reads the newest entries of one list from the store.
+    func load(_ list: HistoryList, length: Int) async throws(StoreError) -> [HistoryEntry] {
         let stored = try await store.history(list, limit: min(length, list.capacity), before: .now + Self.timeout)
 
         // A write that timed out and was retried may have been stored twice.

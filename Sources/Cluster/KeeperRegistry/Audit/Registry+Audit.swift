@@ -24,7 +24,7 @@ extension Registry {
 }
 
 extension RegistryEntry {
-    /// Creates the entry for a record from the history of format 1, which is the same on every node.
+    /// Creates the entry for a record that has a time of its own, so that every node creates the same one.
     init(importing record: HistoryEntry) {
         self.init(record, version: Version(counter: Int(record.atMs), id: 0))
     }
