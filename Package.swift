@@ -161,7 +161,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             name: "KeeperRegistry",
             dependencies: [
                 "Alarms", "Basics", "KeeperConfiguration", "KeeperCore", "KeeperStore", "Localization", "Storage",
-                "Threads", .heap,
+                "Threads",
             ]
         ),
         .target(

@@ -208,7 +208,7 @@ package final class NodeService: Sendable {
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.store.run() }
-            group.addTask { await self.registrar.run(apply: self.apply) }
+            group.addTask { await self.registrar.run(on: self.inbox) }
             group.addTask { await self.puller.run() }
             group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
@@ -310,17 +310,6 @@ package final class NodeService: Sendable {
         for await _ in store.hints {
             await inbox.send(.hintReceived)
         }
-    }
-
-    private func apply(_ update: Registrar.Update) async {
-        let apps = update.directory.configuration.apps.compactMap(\.spec)
-        guard let changed = update.changedApps else {
-            let digest = update.file.configuration.inventoryDigest
-            await inbox.send(.reloaded(apps, inventoryDigest: digest), with: update.directory)
-            return
-        }
-        let affectsOnlyClients = changed.isEmpty
-        await inbox.send(affectsOnlyClients ? .woke : .configured(apps, changed: changed), with: update.directory)
     }
 
     /// Whether this node has the latest run-time apps, and the same configuration file as its peers.

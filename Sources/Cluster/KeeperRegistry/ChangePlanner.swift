@@ -6,6 +6,15 @@ import KeeperCore
 ///
 /// It does no I/O and never reads the clock.
 struct ChangePlanner {
+    /// A change that is ready to be written.
+    struct Draft {
+        var change: Change
+        /// The change's entries and those of its audit records, in the log's order, or none if there is nothing to do.
+        var entries: [RegistryEntry] = []
+        /// The registry with those entries.
+        var result: Registry
+    }
+
     /// The number of keys is limited because every pass is checked against all of its client's keys.
     static let maxKeysPerClient = 16
 
@@ -36,6 +45,24 @@ struct ChangePlanner {
         // It could also lock the other admins out.
         if request.isFromSession, affectsAdmin(change) { throw .keyRequired }
         return change
+    }
+
+    /// Adds the audit records to a change from `plan`, and works out what to write.
+    func draft(of change: Change) -> Draft {
+        var draft = Draft(change: change, result: registry)
+        guard !change.isIdle, !change.entries.isEmpty else { return draft }
+
+        for entry in change.entries {
+            draft.result.merge(entry)
+        }
+        draft.change.records = request.records(of: change, from: registry, to: draft.result)
+        let auditEntries = registry.entries(recording: draft.change.records, versionID: versionID)
+        for entry in auditEntries {
+            draft.result.merge(entry)
+        }
+        // The last entries go to the log in one batch, so the change never gets there without its summary.
+        draft.entries = Array(change.entries.dropLast() + auditEntries.reversed() + change.entries.suffix(1))
+        return draft
     }
 
     private func planAction() throws(ChangeRejection) -> Change {

@@ -21,10 +21,16 @@ struct LogFollower: Sendable {
     /// Bounds a synchronization that is repeatedly disrupted by changes to the log.
     private static let timeout = Duration.seconds(20)
 
+    /// Why the last exchange with the log failed, or nil if it succeeded.
+    private(set) var error: StoreError?
+    private(set) var hasEverFailed = false
+
     private let log: RegistryLog
     private var position = RegistryLog.Position.start
     /// The entries whose latest version is not in the log up to `position`.
     private var missingFromLog: Set<RegistryEntry.Name> = []
+    /// The same for the audit trail.
+    private var missingAuditEntries: Set<AuditTrail.Position> = []
     /// The number of valid records up to `position`, including superseded ones.
     private var recordCount = 0
 
@@ -44,20 +50,29 @@ struct LogFollower: Sendable {
         return stableSince.duration(to: .now) >= Self.settlingTime
     }
 
+    /// Records how an exchange with the log has ended.
+    mutating func finishExchange(with error: StoreError?) {
+        self.error = error
+        hasEverFailed = hasEverFailed || error != nil
+    }
+
     // MARK: Reading
 
-    /// Merges the new records, and adds the names of the entries that they changed to `changed`.
-    mutating func pull(into registry: inout Registry, changed: inout Set<RegistryEntry.Name>) async throws(StoreError) {
+    /// Makes the next `pull` reread the whole list, if that is due.
+    mutating func rewindIfDue(at now: ContinuousClock.Instant) {
+        guard now >= nextSweep else { return }
+        nextSweep = now + Self.sweepPeriod
+        position = .start
+    }
+
+    /// Merges the new records, and appends those that the registry lacked to `added`, even if it then throws.
+    mutating func pull(into registry: inout Registry, added: inout [RegistryEntry]) async throws(StoreError) {
         let deadline = ContinuousClock.now + Self.timeout
         if let lastSuccess, lastSuccess.duration(to: .now) > Self.maxPause {
             stableSince = nil
         }
-        if .now >= nextSweep {
-            nextSweep = .now + Self.sweepPeriod
-            position = .start
-        }
 
-        // When rereading the whole list, most records are entries that we have, and need not be decoded again.
+        // When rereading a long list, most records are entries that we have, and need not be decoded again.
         var knownEntries: [[UInt8]: RegistryEntry] = [:]
         var hasMore = true
         while hasMore {
@@ -65,12 +80,16 @@ struct LogFollower: Sendable {
             let page = try await log.read(after: position)
             if page.isFromStart {
                 startOver(with: registry)
-                knownEntries = Dictionary(uniqueKeysWithValues: registry.entries.values.map { ($0.json, $0) })
+                let known = page.hasMore ? registry.allEntries : Array(registry.entries.values)
+                knownEntries = Dictionary(uniqueKeysWithValues: known.map { ($0.json, $0) })
             }
 
             for json in page.records {
                 guard let entry = knownEntries[json] ?? RegistryEntry(json: json) else { continue }
-                merge(entry, into: &registry, changed: &changed)
+                if registry.merge(entry) {
+                    added.append(entry)
+                }
+                noteInLog(entry, of: registry)
             }
             position = page.end
             hasMore = page.hasMore
@@ -83,27 +102,22 @@ struct LogFollower: Sendable {
             stableSince = nil
         }
         missingFromLog = Set(registry.entries.keys)
+        missingAuditEntries = Set(registry.trail.positions)
         recordCount = 0
     }
 
-    private mutating func merge(
-        _ entry: RegistryEntry,
-        into registry: inout Registry,
-        changed: inout Set<RegistryEntry.Name>
-    ) {
-        let name = entry.header.name
+    private mutating func noteInLog(_ entry: RegistryEntry, of registry: Registry) {
         recordCount += 1
-        if registry.merge(entry) {
-            changed.insert(name)
-        }
-        if registry.entries[name]?.header.version == entry.header.version {
-            missingFromLog.remove(name)
+        if let position = entry.auditPosition {
+            missingAuditEntries.remove(position)
+        } else if registry.includes(entry.header) {
+            missingFromLog.remove(entry.header.name)
         }
     }
 
     // MARK: Writing
 
-    /// Writes one batch of the entries that are missing from the log.
+    /// Writes one batch of the entries that are missing from the log, apart from those of the audit trail.
     ///
     /// Call `pull` first.
     ///
@@ -112,7 +126,8 @@ struct LogFollower: Sendable {
         // Forget expired sessions, and a change that could not be saved here and that Redis lost immediately.
         missingFromLog = missingFromLog.filter { registry.entries[$0] != nil }
 
-        let needsCompaction = recordCount > 2 * registry.entries.count + Self.maxSurplus && !registry.entries.isEmpty
+        let entryCount = registry.entries.count + registry.trail.count
+        let needsCompaction = recordCount > 2 * entryCount + Self.maxSurplus && entryCount > 0
         guard needsCompaction || !missingFromLog.isEmpty else {
             lastSuccess = .now
             stableSince = stableSince ?? .now
@@ -121,27 +136,43 @@ struct LogFollower: Sendable {
 
         // Compaction keeps only the first batch. Every node, including this one, sees the rest as lost and writes it
         // back.
-        let names = needsCompaction ? Set(registry.entries.keys) : missingFromLog
-        let ordered = names.sorted { $0.turnInLog < $1.turnInLog }
-        let batch = Self.firstBatch(of: ordered.lazy.compactMap { registry.entries[$0] })
-        _ = try await log.append(batch, at: position, isReplacing: needsCompaction)
+        let entries = needsCompaction ? registry.allEntries : missingFromLog.compactMap { registry.entries[$0] }
+        let ordered = entries.sorted { $0.header.name.turnInLog < $1.header.name.turnInLog }
+        _ = try await log.append(Self.firstBatch(of: ordered), at: position, isReplacing: needsCompaction)
         return false
     }
 
-    /// Appends a change's entries, unless the log has changed since the last `pull`.
+    /// Writes one batch of the audit entries that are missing from the log, unless it has changed since `pull`.
     ///
-    /// If they do not fit in one batch, this appends the last ones, and `push` writes the rest.
-    mutating func append(_ entries: [RegistryEntry]) async throws(StoreError) -> Bool {
-        let batch = Self.firstBatch(of: entries.reversed())
-        guard try await log.append(batch.reversed(), at: position) else { return false }
-        // Redis may still roll back this write.
-        expect(entries.map(\.header.name))
-        return true
+    /// A change has to read every batch before it can append, and has to start again if one comes in between. So call
+    /// this only once per poll, however many entries are missing.
+    mutating func pushAuditBatch(from trail: AuditTrail) async throws(StoreError) {
+        let batch = Self.firstBatch(of: missingAuditEntries.lazy.compactMap { trail[$0] })
+        guard !batch.isEmpty else {
+            // The trail has deleted any that remain.
+            missingAuditEntries = []
+            return
+        }
+        _ = try await log.append(batch, at: position)
     }
 
-    /// Makes `push` write these entries, unless a `pull` finds them in the log first.
-    mutating func expect(_ names: some Sequence<RegistryEntry.Name>) {
-        missingFromLog.formUnion(names)
+    /// Appends a change's entries, or returns false if the log has changed since the last `pull`.
+    ///
+    /// If they do not fit in one batch, this appends the last ones, and leaves the rest to `expect`.
+    func append(_ entries: [RegistryEntry]) async throws(StoreError) -> Bool {
+        let batch = Self.firstBatch(of: entries.reversed())
+        return try await log.append(batch.reversed(), at: position)
+    }
+
+    /// Has these entries written to the log later, unless a `pull` finds them there first.
+    mutating func expect(_ entries: [RegistryEntry]) {
+        for entry in entries {
+            if let position = entry.auditPosition {
+                missingAuditEntries.insert(position)
+            } else {
+                missingFromLog.insert(entry.header.name)
+            }
+        }
     }
 
     private static func firstBatch(of entries: some Sequence<RegistryEntry>) -> [[UInt8]] {

@@ -1,3 +1,5 @@
+import Basics
+import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 package import KeeperStore
@@ -8,46 +10,6 @@ import Threads
 ///
 /// It runs one job at a time, in order of arrival. Token requests never wait for it.
 package final class Registrar: Sendable {
-    package struct State: Sendable {
-        package internal(set) var registry: Registry
-        /// The combined apps and clients from the registry and the configuration file.
-        package private(set) var directory: Directory
-        /// Problems with the entries themselves.
-        package private(set) var entryFailures: [RegistryFailure]
-        /// Why the last exchange with the store failed.
-        package internal(set) var storeError: StoreError?
-        /// Why the last attempt to write to `node.state` failed.
-        package internal(set) var diskError: StoreError?
-
-        package init(registry: Registry) {
-            self.registry = registry
-            directory = registry.makeDirectory()
-            entryFailures = registry.failures
-        }
-
-        /// Whether a change is likely to succeed on this node.
-        package var acceptsChanges: Bool { storeError == nil && diskError == nil }
-        /// Whether a change that only removes access is likely to succeed on this node.
-        package var acceptsRevocations: Bool { diskError == nil && (storeError == nil || registry.hasSynchronized) }
-
-        /// Whether the local copy has every entry.
-        package var isOnDisk: Bool { diskError == nil && registry.hasSynchronized }
-
-        mutating func rebuild() {
-            directory = registry.makeDirectory()
-            entryFailures = registry.failures
-        }
-    }
-
-    package struct Update: Sendable {
-        package let directory: Directory
-        /// See `Registry.file`.
-        package let file: Directory
-        /// The apps that were added, edited or removed, or nil after a reload, which may have changed any app.
-        package let changedApps: Set<AppID>?
-        let tenures: Tenures
-    }
-
     /// A change that is on this node's disk and in effect here.
     ///
     /// It is in the store too, unless it only removes access.
@@ -66,18 +28,13 @@ package final class Registrar: Sendable {
     /// How long a change may wait for its turn, and for the store to settle.
     private static let commitTimeout = Duration.seconds(8)
     private static let catchUpTimeout = Duration.seconds(2)
-    private static let maxPendingRecords = 2000
     private static let startupRetries = 2
     private static let retryPause = Duration.milliseconds(20)
 
     /// `run` moves the replica out of here.
     private let unstartedReplica: Mutex<Replica?>
-    private let latestState: Mutex<State>
-    private let latestTenures: Mutex<Tenures>
-    /// The audit records that the replica has not finished adding.
-    private let pendingRecords = Mutex<[HistoryEntry]>([])
-    private let recordArrivals = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    private let repeats = Mutex(RepeatFilter())
+    private let published: PublishedState
+    private let auditQueue = AuditQueue()
     /// This queue is bounded by the server, which limits the number of concurrent changes.
     private let jobs = AsyncStream<Job>.makeStream()
 
@@ -91,50 +48,45 @@ package final class Registrar: Sendable {
     ///   - log: The cluster's log, or nil for a single node.
     package init(file: Configuration, copy: RegistryFile, log: RegistryLog?) async throws(RegistryFile.Unusable) {
         var replica = try Replica(file: file, copy: copy, log: log)
-        await replica.synchronize()
+        await replica.catchUp(isPoll: true)
         // Retry, because a busy machine can time out here, and the node would then briefly accept a revoked key.
         for _ in 0..<Self.startupRetries {
             if replica.state.storeError == nil { break }
             // Wait first, because the link returns the same error if it is used right after a failure.
             _ = await Task.pause(for: Self.pollPeriod)
-            await replica.synchronize()
+            await replica.catchUp(isPoll: true)
         }
         await replica.noticeFileChanges()
         // Detect an unwritable state directory at startup, not when the operator urgently needs to revoke a key.
         if replica.state.directory.configuration.hasAdmin {
-            try? await replica.checkDisk()
+            try? await replica.requireDisk()
         }
 
-        latestState = Mutex(replica.state)
-        latestTenures = Mutex(replica.state.registry.tenures)
+        published = replica.published
+        published.set(replica.state)
         unstartedReplica = Mutex(replica)
     }
 
-    package var state: State { latestState.withLock { $0 } }
+    package var state: State { published.state }
 
     /// Unlike `state`, these are never older than the directory that is in effect.
-    package var tenures: Tenures { latestTenures.withLock { $0 } }
+    package var tenures: Tenures { published.tenures }
 
-    /// Runs until the task is cancelled.
+    /// Runs until the task is cancelled, and has the node apply each new directory.
     ///
     /// Call this only once.
-    ///
-    /// A change has taken effect when `apply` returns.
-    package func run(apply: @escaping @Sendable (Update) async -> Void) async {
+    package func run(on node: some DirectoryApplier) async {
         guard var replica = unstartedReplica.withLock({ $0.take() }) else { return }
-        replica.apply = { update in
-            self.latestTenures.withLock { $0 = update.tenures }
-            await apply(update)
-        }
+        replica.node = node
 
         await withDiscardingTaskGroup { group in
             group.addTask {
                 while await Task.pause(untilNext: Self.pollPeriod) {
-                    await self.synchronize()
+                    await self.enqueue { await $0.catchUp(isPoll: true) }
                 }
             }
             group.addTask {
-                for await _ in self.recordArrivals.stream {
+                for await _ in self.auditQueue.arrivals {
                     await self.saveRecords()
                 }
             }
@@ -153,7 +105,7 @@ package final class Registrar: Sendable {
 
     /// Applies the changes that are currently in the store.
     package func synchronize() async {
-        await enqueue { await $0.synchronize() }
+        await enqueue { await $0.catchUp() }
     }
 
     /// Applies a peer's `Registry.records(missingFrom:)`.
@@ -165,24 +117,27 @@ package final class Registrar: Sendable {
 
     /// Ends a console session, and returns the header of its entry, or nil if the registrar has stopped.
     package func end(_ session: ConsoleSession) async -> RegistryEntry.Header? {
-        await enqueue { await $0.end(session) }
+        await enqueue { replica in
+            let entry = replica.state.registry.entry(
+                ending: session,
+                unixMilliseconds: Date.now.unixMilliseconds,
+                versionID: .random(in: 0 ... .max)
+            )
+            await replica.adopt([entry])
+            return entry.header
+        }
     }
 
     /// Adds a record to the audit trail in the background, together with any others that are waiting.
     package func audit(_ record: HistoryEntry) {
-        guard repeats.withLock({ $0.admits(record) }) else { return }
-        pendingRecords.withLock { records in
-            guard records.count < Self.maxPendingRecords else { return }
-            records.append(record)
-        }
-        recordArrivals.continuation.yield()
+        auditQueue.append(record)
     }
 
     /// Waits until the replica has tried to save the records from `audit`, or until the task is cancelled.
     ///
     /// Unlike `saveRecords`, this queues no job, so a disk that hangs neither traps nor piles up its callers.
     package func waitForRecords() async {
-        while pendingRecords.withLock({ !$0.isEmpty }) {
+        while !auditQueue.records.isEmpty {
             guard await Task.pause(for: Self.retryPause) else { return }
         }
     }
@@ -190,9 +145,9 @@ package final class Registrar: Sendable {
     /// Saves the records from `audit` now.
     package func saveRecords() async {
         await enqueue { replica in
-            let records = self.pendingRecords.withLock { $0 }
-            await replica.audit(records)
-            self.pendingRecords.withLock { $0.removeFirst(records.count) }
+            let records = self.auditQueue.records
+            await replica.adopt(replica.state.registry.entries(recording: records, versionID: .random(in: 0 ... .max)))
+            self.auditQueue.removeFirst(records.count)
         }
     }
 
@@ -215,13 +170,13 @@ package final class Registrar: Sendable {
 
     /// Returns the change that `commit` would make now, without making it.
     package func preview(_ request: ChangeRequest) async throws(ChangeRejection) -> Change {
-        try await retrying { replica throws(ChangeRejection) in try await replica.plan(request) }
+        try await retrying { replica throws(ChangeRejection) in try await replica.make(request, isPreview: true) }
     }
 
     /// Makes a change, or throws within about ten seconds.
     package func commit(_ request: ChangeRequest) async throws(ChangeRejection) -> Commit {
         try await retrying { replica throws(ChangeRejection) -> Commit? in
-            guard let change = try await replica.commit(request) else { return nil }
+            guard let change = try await replica.make(request, isPreview: false) else { return nil }
             return Commit(change: change, state: replica.state)
         }
     }
@@ -234,7 +189,7 @@ package final class Registrar: Sendable {
                 // A request to a store that is down would only hold up the entries that come from peers.
                 let isWorthReading = replica.state.storeError == nil && !replica.state.registry.includes(header)
                 if isWorthReading, .now < deadline {
-                    await replica.synchronize()
+                    await replica.catchUp()
                 }
             }
             if state.registry.includes(header) { return true }
@@ -281,8 +236,7 @@ package final class Registrar: Sendable {
         await withCheckedContinuation { continuation in
             let queued = jobs.continuation.yield { replica in
                 let value = await work(&replica)
-                self.latestState.withLock { [state = replica.state] in $0 = state }
-                self.latestTenures.withLock { [tenures = replica.state.registry.tenures] in $0 = tenures }
+                self.published.set(replica.state)
                 continuation.resume(returning: value)
             }
             if case .terminated = queued {

@@ -18,8 +18,8 @@ extension Registry {
     /// Merges the cluster's entries, without writing anything back.
     package mutating func merge(_ log: RegistryLog) async throws(StoreError) {
         var follower = LogFollower(log)
-        var changed: Set<RegistryEntry.Name> = []
-        try await follower.pull(into: &self, changed: &changed)
+        var added: [RegistryEntry] = []
+        try await follower.pull(into: &self, added: &added)
         hasSynchronized = true
     }
 }

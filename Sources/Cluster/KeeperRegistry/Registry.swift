@@ -21,6 +21,9 @@ package struct Registry: Sendable {
     package private(set) var digest = RegistryDigest()
     /// Derived from the audit records.
     package private(set) var tenures = Tenures()
+    /// The entries that decide access.
+    ///
+    /// The audit entries are in `trail`, so that a change neither copies nor scans them.
     private(set) var entries: [RegistryEntry.Name: RegistryEntry] = [:]
     /// The names of the `replacement` entries, by the digest of the key that they replace.
     private(set) var replacements: [String: Set<RegistryEntry.Name>] = [:]
@@ -28,22 +31,25 @@ package struct Registry: Sendable {
     /// The sections that record handovers of names, until they are full.
     private var sectionsWithAllHandovers: Set<AuditTrail.Section> = [.changes, .fileEdits]
     /// Sessions and callback keys that expired before this Unix time need no entry.
-    private var horizon = 0
+    private(set) var horizon = 0
 
     package init(file: Configuration) {
         self.file = Directory(file)
     }
 
+    /// The entries together with the audit trail, which may have tens of thousands.
+    var allEntries: [RegistryEntry] { Array(entries.values) + trail.entries }
+
     /// Adds an entry unless a newer one is known, and returns whether it was added.
     @discardableResult
     mutating func merge(_ entry: RegistryEntry) -> Bool {
+        if let record = entry.auditRecord { return addToTrail(entry, of: record) }
+
         let name = entry.header.name
         if isObsolete(entry) { return false }
         if let known = entries[name] {
             guard entry.supersedes(known) else { return false }
             digest.toggle(known)
-        } else if !makeRoom(for: entry) {
-            return false
         }
 
         entries[name] = entry
@@ -51,34 +57,24 @@ package struct Registry: Sendable {
         if case .replacement(let replacement) = entry.content {
             replacements[replacement.replaces, default: []].insert(name)
         }
-        if case .audit(let record) = entry.content {
-            updateTenures(with: record)
-        }
         return true
     }
 
-    private mutating func updateTenures(with record: HistoryEntry) {
+    private mutating func addToTrail(_ entry: RegistryEntry, of record: HistoryEntry) -> Bool {
+        guard let section = AuditTrail.Section(of: record) else { return false }
+        guard case .added(let deleted) = trail.add(entry, to: section) else { return false }
+        digest.toggle(entry)
+        if let deleted {
+            digest.toggle(deleted)
+        }
         tenures.apply(record)
 
         // A full section may have lost the record of a handover. From now on, we see each one before it is deleted.
-        guard let section = AuditTrail.Section(of: record), sectionsWithAllHandovers.contains(section) else { return }
-        guard let id = trail.oldest(inFull: section), case .audit(let oldest)? = entries[.audit(id: id)]?.content else {
-            return
+        if sectionsWithAllHandovers.contains(section), let oldest = trail.oldest(inFull: section) {
+            tenures.beginAll(at: Int(oldest.atMs))
+            sectionsWithAllHandovers.remove(section)
         }
-        tenures.beginAll(at: Int(oldest.atMs))
-        sectionsWithAllHandovers.remove(section)
-    }
-
-    /// Deletes the oldest audit record if a new entry needs its place, or returns false if that entry is the oldest.
-    private mutating func makeRoom(for entry: RegistryEntry) -> Bool {
-        guard case .audit(let id) = entry.header.name, case .audit(let record) = entry.content else { return true }
-        guard let section = AuditTrail.Section(of: record) else { return false }
-
-        let oldest = trail.add(id: id, counter: entry.header.version.counter, to: section)
-        if let oldest, let deleted = entries.removeValue(forKey: .audit(id: oldest)) {
-            digest.toggle(deleted)
-        }
-        return oldest != id
+        return true
     }
 
     /// Deletes the sessions and callback keys that expired before a Unix time, and returns whether there were any.
@@ -114,12 +110,12 @@ package struct Registry: Sendable {
 
     /// Encodes every entry that a registry with the other digest may lack.
     package func records(missingFrom other: RegistryDigest) -> [[UInt8]] {
-        entries.values.filter { digest.differs(from: other, around: $0) }.map(\.json)
+        allEntries.filter { digest.differs(from: other, around: $0) }.map(\.json)
     }
 
     /// Decodes the records that this registry does not have yet.
     func unknownEntries(in records: [[UInt8]]) -> [RegistryEntry] {
-        let known = Set(entries.values.map(\.hash))
+        let known = Set(allEntries.map(\.hash))
         return records.filter { !known.contains(RegistryDigest.hash(of: $0)) }.compactMap(RegistryEntry.init(json:))
     }
 

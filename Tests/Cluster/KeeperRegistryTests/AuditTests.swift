@@ -105,7 +105,7 @@ import Testing
         record(changes)
 
         var restarted = try TestRegistry()
-        restarted.merge(Array(node.registry.entries.values))
+        restarted.merge(node.registry.allEntries)
 
         #expect(!restarted.registry.auditRecords.contains(changes[0]))
         #expect(restarted.registry.tenures.start(of: .client("first")) == 1001)
@@ -135,7 +135,36 @@ import Testing
         #expect(admitted.count == 10)
     }
 
+    // MARK: The cost of a change
+
+    @Test mutating func `the entries that a change scans do not include the audit trail`() {
+        record((1...10).map(login))
+
+        #expect(node.registry.entries.isEmpty)
+    }
+
+    @Test mutating func `adding to a full trail copies only its first and last page`() throws {
+        record((1...2000).map(login))
+        let snapshot = node.registry
+
+        record([login(at: 2001)])
+
+        let shared = try Set(pages(of: snapshot).map(address))
+        let copied = try pages(of: node.registry).filter { !shared.contains(address(of: $0)) }
+        #expect(copied.joined().count <= 2 * AuditPages.pageCapacity)
+        withExtendedLifetime(snapshot) {}
+    }
+
     // MARK: Helpers
+
+    private func pages(of registry: Registry) throws -> [[AuditPages.Item]] {
+        try #require(registry.trail.sections[.logins]).pages
+    }
+
+    private func address(of page: [AuditPages.Item]) -> Int {
+        // SAFETY: The address is only compared.
+        unsafe page.withUnsafeBufferPointer { Int(bitPattern: $0.baseAddress) }
+    }
 
     private mutating func settings(changedBy request: ChangeRequest) throws -> [SettingChange] {
         let before = node.registry

@@ -13,6 +13,10 @@ import Testing
 private let secret = Secret("the-secret-of-the-cluster-in-this-test")
 private let logKey = "wxkeeper:{test}:registry"
 
+private struct IdleNode: DirectoryApplier {
+    func apply(_ update: DirectoryUpdate) {}
+}
+
 /// Starts and stops registrars against a real Redis server.
 private struct Harness {
     let redis: RedisServer
@@ -46,10 +50,21 @@ private struct Harness {
 
         return try await withThrowingDiscardingTaskGroup { group in
             group.addTask { await store.run() }
-            group.addTask { await registrar.run { _ in } }
+            group.addTask { await registrar.run(on: IdleNode()) }
             defer { group.cancelAll() }
             return try await body(registrar)
         }
+    }
+
+    /// Gives a node that has not started a local copy with this many audit records.
+    func saveAuditRecords(_ count: Int, on node: String) async throws {
+        let record = ChangeRequest.revoke("gone").record(of: .revokedClient("gone"))
+        let entries = try TestRegistry().registry.entries(
+            recording: Array(repeating: record, count: count),
+            versionID: 1
+        )
+        let copy = RegistryFile(folder: "\(sandbox.path)/\(node)", cluster: "test", keyring: Keyring(secret))
+        try await copy.write(entries.map(\.json))
     }
 
     /// Each change has an audit record besides its entries.
@@ -115,6 +130,29 @@ extension Registrar.State {
                     try await eventually("the revocation arrives") { !other.state.accepts(fileKey) }
                 }
             }
+        }
+    }
+
+    @Test func `after Redis is flushed, a revocation is written before the audit trail is back`() async throws {
+        try await Harness.with { harness in
+            try await harness.saveAuditRecords(Registry.maxAuditedChanges, on: "a")
+            try await harness.run("a") { registrar in
+                try await harness.redis.run("FLUSHALL")
+                _ = try await registrar.commit(.revoke("filed"))
+            }
+
+            let registry = try await harness.run("b").registry
+            #expect(registry.expiry(ofKey: Crypto.sha256(fileKey.utf8).hex) == Registry.revoked)
+            #expect(registry.auditRecords.count < Registry.maxAuditedChanges)
+        }
+    }
+
+    @Test func `an audit trail of several batches is written back in full`() async throws {
+        try await Harness.with { harness in
+            try await harness.saveAuditRecords(700, on: "a")
+            try await harness.run("a") { _ in try await harness.waitForLog(ofLength: 700) }
+
+            #expect(try await harness.run("b").registry.auditRecords.count == 700)
         }
     }
 
@@ -304,7 +342,7 @@ extension Registrar.State {
             try await harness.run("a") { registrar in
                 _ = try await registrar.commit(.putApp("wxgone"))
                 _ = try await registrar.commit(.removeApp("wxgone"))
-                let entryCount = registrar.state.registry.entries.count
+                let entryCount = registrar.state.registry.allEntries.count
                 #expect(try copy.read().records.count == entryCount + 1)
 
                 #expect(await registrar.close() == nil)

@@ -87,3 +87,16 @@ struct LoopInbox: Sendable {
         continuation.finish()
     }
 }
+
+extension LoopInbox: DirectoryApplier {
+    func apply(_ update: DirectoryUpdate) async {
+        let apps = update.directory.configuration.apps.compactMap(\.spec)
+        guard let changed = update.changedApps else {
+            let digest = update.file.configuration.inventoryDigest
+            await send(.reloaded(apps, inventoryDigest: digest), with: update.directory)
+            return
+        }
+        let affectsOnlyClients = changed.isEmpty
+        await send(affectsOnlyClients ? .woke : .configured(apps, changed: changed), with: update.directory)
+    }
+}

@@ -1,7 +1,6 @@
-import HeapModule
 import KeeperCore
 
-/// Decides which audit entries the registry keeps: the newest of each section.
+/// The audit entries that the registry keeps: the newest of each section.
 ///
 /// The newest entries of a union are among the newest of its parts, so nodes agree whatever the order of merging.
 struct AuditTrail: Sendable {
@@ -29,30 +28,63 @@ struct AuditTrail: Sendable {
         }
     }
 
-    private struct Position: Comparable {
+    /// Identifies an audit entry, and orders it among the others.
+    struct Position: Hashable, Comparable {
         let counter: Int
         let id: String
 
         static func < (left: Position, right: Position) -> Bool {
-            (left.counter, left.id) < (right.counter, right.id)
+            guard left.counter == right.counter else { return left.counter < right.counter }
+            return left.id < right.id
         }
     }
 
-    private var sections: [Section: Heap<Position>] = [:]
-
-    /// The highest version counter, or zero if there are no entries.
-    var lastCounter: Int { sections.values.compactMap(\.max?.counter).max() ?? 0 }
-
-    /// The id of a section's oldest entry, or nil if the section has room, and so cannot have lost an older one.
-    func oldest(inFull section: Section) -> String? {
-        guard let positions = sections[section], positions.count == section.capacity else { return nil }
-        return positions.min?.id
+    enum Addition {
+        /// The trail has the entry already, or has no room for one that is so old.
+        case skipped
+        case added(deleting: RegistryEntry?)
     }
 
-    /// Adds a new entry, and returns the id of the one that no longer fits, which may be the same.
-    mutating func add(id: String, counter: Int, to section: Section) -> String? {
-        sections[section, default: []].insert(Position(counter: counter, id: id))
-        guard sections[section, default: []].count > section.capacity else { return nil }
-        return sections[section]?.popMin()?.id
+    private(set) var sections: [Section: AuditPages] = [:]
+
+    var count: Int { sections.values.map(\.count).reduce(0, +) }
+    var entries: [RegistryEntry] { sections.values.flatMap { $0.pages.joined().map(\.entry) } }
+    var positions: [Position] { sections.values.flatMap { $0.pages.joined().map(\.position) } }
+
+    /// The highest version counter, or zero if there are no entries.
+    var lastCounter: Int { sections.values.compactMap(\.newest?.position.counter).max() ?? 0 }
+
+    subscript(position: Position) -> RegistryEntry? {
+        sections.values.compactMap { $0[position] }.first
+    }
+
+    /// A section's oldest record, or nil if the section has room, and so cannot have lost an older one.
+    func oldest(inFull section: Section) -> HistoryEntry? {
+        guard let pages = sections[section], pages.count == section.capacity else { return nil }
+        return pages.oldest?.entry.auditRecord
+    }
+
+    /// Adds an audit entry, and deletes the oldest one of its section if that is full.
+    mutating func add(_ entry: RegistryEntry, to section: Section) -> Addition {
+        guard let position = entry.auditPosition else { return .skipped }
+        guard sections[section, default: AuditPages()].insert(entry, at: position) else { return .skipped }
+        guard sections[section, default: AuditPages()].count > section.capacity else { return .added(deleting: nil) }
+
+        let oldest = sections[section]?.removeOldest()
+        return oldest?.position == position ? .skipped : .added(deleting: oldest?.entry)
+    }
+}
+
+extension RegistryEntry {
+    /// Nil unless this is an audit entry.
+    var auditRecord: HistoryEntry? {
+        guard case .audit(let record) = content else { return nil }
+        return record
+    }
+
+    /// Nil unless this is an audit entry.
+    var auditPosition: AuditTrail.Position? {
+        guard case .audit(let id) = header.name, case .audit = content else { return nil }
+        return AuditTrail.Position(counter: header.version.counter, id: id)
     }
 }

@@ -6,12 +6,7 @@ extension Registry {
     package static let maxAuditedChanges = 10_000
 
     /// The records, in no particular order.
-    package var auditRecords: [HistoryEntry] {
-        entries.values.compactMap { entry in
-            guard case .audit(let record) = entry.content else { return nil }
-            return record
-        }
-    }
+    package var auditRecords: [HistoryEntry] { trail.entries.compactMap(\.auditRecord) }
 
     /// Returns the entries for new records, which follow all known ones even if a clock is wrong.
     func entries(recording records: [HistoryEntry], versionID: UInt32) -> [RegistryEntry] {
