@@ -57,8 +57,8 @@ extension ChangePlanner {
 
     /// The entry that ends a key at a Unix time, unless it ends earlier already.
     func expiryEntry(ofKey digest: String, owner: String?, at end: Int) -> RegistryEntry {
-        let name = RegistryEntry.Name.key(digest: digest)
-        if let known = registry.entries[name], case .keyEnd(let knownEnd, _) = known.content, knownEnd <= end {
+        let name = RegistryEntry.Name.expiry(digest: digest)
+        if let known = registry.entries[name], case .expiry(let knownEnd, _) = known.content, knownEnd <= end {
             return known
         }
 

@@ -129,11 +129,11 @@ package final class Registrar: Sendable {
     }
 
     /// Adds a record to the audit trail in the background, together with any others that are waiting.
-    package func audit(_ record: HistoryEntry) {
+    package func addToAuditTrail(_ record: HistoryEntry) {
         auditQueue.append(record)
     }
 
-    /// Waits until the replica has tried to save the records from `audit`, or until the task is cancelled.
+    /// Waits until the replica has tried to save the records from `addToAuditTrail`, or until the task is cancelled.
     ///
     /// Unlike `saveRecords`, this queues no job, so a disk that hangs neither traps nor piles up its callers.
     package func waitForRecords() async {
@@ -142,7 +142,7 @@ package final class Registrar: Sendable {
         }
     }
 
-    /// Saves the records from `audit` now.
+    /// Saves the records from `addToAuditTrail` now.
     package func saveRecords() async {
         await enqueue { replica in
             let records = self.auditQueue.records

@@ -84,7 +84,7 @@ extension Registry {
     /// The key's expiry time in Unix seconds, or nil if it has not been rotated or revoked.
     func expiry(ofKey digest: String) -> Int? {
         var end: Int?
-        if case .keyEnd(let time, _) = entries[.key(digest: digest)]?.content {
+        if case .expiry(let time, _) = entries[.expiry(digest: digest)]?.content {
             end = time
         }
         return end == Self.revoked || isVoid(key: digest) ? Self.revoked : end
@@ -92,7 +92,7 @@ extension Registry {
 
     /// Whether any client has this key or used to have it, as far as this node's file and the entries tell.
     func hasEverHad(key digest: [UInt8]) -> Bool {
-        if entries[.key(digest: digest.hex)] != nil || entries[.replacementKey(digest: digest.hex)] != nil {
+        if entries[.expiry(digest: digest.hex)] != nil || entries[.replacementKey(digest: digest.hex)] != nil {
             return true
         }
         // This includes a definition that the file overrides on this node.
@@ -105,7 +105,7 @@ extension Registry {
 
     /// When the key stopped working or will stop, in Unix milliseconds.
     func endMilliseconds(ofKey digest: String) -> Int? {
-        guard let entry = entries[.key(digest: digest)], case .keyEnd(let end, _) = entry.content else { return nil }
+        guard let entry = entries[.expiry(digest: digest)], case .expiry(let end, _) = entry.content else { return nil }
         return end == Self.revoked ? entry.header.version.counter : min(end, .max / 1000) * 1000
     }
 

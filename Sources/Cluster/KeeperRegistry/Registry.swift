@@ -167,7 +167,7 @@ package struct Registry: Sendable {
                 configuration.apps.append(app)
             case (_, .client(let client)) where !file.contains(.client(client.id)):
                 configuration.clients.append(client)
-            case (.key(let digest), .keyEnd(_, let owner)):
+            case (.expiry(let digest), .expiry(_, let owner)):
                 formerOwners[digest] = owner
             case (.session(let id), .sessionEnd(let expiry, _)):
                 endedSessions[id] = expiry

@@ -6,11 +6,16 @@ package import KeeperCore
 package struct RegistryEntry: Sendable, CustomReflectable {
     /// What an entry is about.
     package enum Name: Hashable, Codable, Sendable {
+        private enum CodingKeys: String, CodingKey {
+            case item, replacementKey, revokedClient, subscriber, session, callbackKeys, audit, suspension
+            case expiry = "key"
+        }
+
         case item(DirectoryItem)
-        /// A key, identified by its hex-encoded SHA-256 digest.
+        /// When a client's key, an `admin` permission or a pair of callback keys stops working.
         ///
-        /// Its client may be defined in the file or through the API.
-        case key(digest: String)
+        /// Each is identified by a hex-encoded SHA-256 digest, and may be defined in the file or through the API.
+        case expiry(digest: String)
         /// A key that was issued without Redis, identified in the same way.
         case replacementKey(digest: String)
         /// A client that has been revoked.
@@ -116,7 +121,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     indirect enum Content {
         case app(App)
         case client(Client)
-        case keyEnd(Int, owner: String?)
+        case expiry(Int, owner: String?)
         case replacement(Replacement)
         /// Ends the clients or subscriptions with this name that began at or before the time.
         case originEnd(Int)
@@ -176,7 +181,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     /// nothing can bring back a key, a client, a subscriber, a session or a suspension.
     func supersedes(_ other: RegistryEntry) -> Bool {
         switch (content, other.content) {
-        case (.keyEnd(let end, _), .keyEnd(let otherEnd, _)):
+        case (.expiry(let end, _), .expiry(let otherEnd, _)):
             // `Registry.isVoid` needs the time of the first revocation.
             (end, header.version) < (otherEnd, other.header.version)
         case (.originEnd(let end), .originEnd(let otherEnd)),
@@ -191,8 +196,8 @@ package struct RegistryEntry: Sendable, CustomReflectable {
 
     private static func content(of stored: Stored) -> Content? {
         switch stored.header.name {
-        case .key:
-            return stored.end.map { .keyEnd($0, owner: stored.owner) }
+        case .expiry:
+            return stored.end.map { .expiry($0, owner: stored.owner) }
         case .replacementKey:
             return stored.replacement.map(Content.replacement)
         case .revokedClient, .subscriber:

@@ -270,7 +270,8 @@ extension RegistryEntry.Name {
     fileprivate var app: AppID? {
         switch self {
         case .item(.app(let id)), .subscriber(_, let id): id
-        case .item(.client), .key, .replacementKey, .revokedClient, .session, .callbackKeys, .suspension, .audit: nil
+        case .item(.client), .expiry, .replacementKey, .revokedClient, .session, .callbackKeys, .suspension, .audit:
+            nil
         }
     }
 }

@@ -50,12 +50,12 @@ struct ChangeCoordinator: DirectoryEditor {
         do {
             let commit = try await registrar.commit(request)
             for record in commit.change.records {
-                reporter.audit(record)
+                reporter.logAuditLine(record)
             }
             return await awaitConfirmations(of: commit)
         } catch {
             if case .unconfirmed(let summary) = error {
-                reporter.audit(request.record(of: summary, isConfirmed: false))
+                reporter.logAuditLine(request.record(of: summary, isConfirmed: false))
             }
             throw error
         }

@@ -43,7 +43,7 @@ final class FileAuditor: Sendable {
             record.atMs = time
             return record
         }
-        records.forEach(reporter.audit)
+        records.forEach(reporter.logAuditLine)
         await store(records)
 
         // Until `saved` has the new holders, the next start repeats the records, which only hides more.

@@ -30,7 +30,7 @@ struct HistoryWriter: Sendable {
     /// Queues an entry and returns immediately.
     func append(_ entry: HistoryEntry) {
         if entry.isAudited {
-            registrar.audit(entry)
+            registrar.addToAuditTrail(entry)
         } else if entry.app == nil {
             terms.continuation.yield(entry)
         } else {

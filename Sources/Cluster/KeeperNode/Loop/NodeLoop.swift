@@ -108,7 +108,7 @@ struct NodeLoop: Sendable {
         case .operatorRequest(let entry):
             // Backdate the entry by a millisecond, so that it sorts before its effect.
             let storeTime = node.storeTime(at: clock.now - .milliseconds(1))
-            reporter.auditAndRecord(entry, at: storeTime ?? .origin + .milliseconds(Date.now.unixMilliseconds))
+            reporter.logAndRecord(entry, at: storeTime ?? .origin + .milliseconds(Date.now.unixMilliseconds))
         }
     }
 

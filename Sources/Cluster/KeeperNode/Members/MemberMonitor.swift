@@ -183,7 +183,7 @@ final class MemberMonitor: Sendable {
         }
         alarms.withLock { $0.post(for: table.node, at: clock.now, to: board) }
         for event in events {
-            reporter.auditAndRecord(HistoryEntry(event), at: clock.now + next.storeOffset)
+            reporter.logAndRecord(HistoryEntry(event), at: clock.now + next.storeOffset)
         }
         await save(next.roster)
     }

@@ -49,16 +49,16 @@ final class Reporter: Sendable {
             logger.log(.restored(id), metadata: directory.logMetadata(for: id))
 
         case .tookLease(let epoch, let previousLeader, let previousEnd):
-            auditAndRecord(HistoryEntry(.tookLease(from: previousLeader, previousEnd), epoch: epoch), at: storeTime)
+            logAndRecord(HistoryEntry(.tookLease(from: previousLeader, previousEnd), epoch: epoch), at: storeTime)
         case .resigned(let epoch, let reason):
-            auditAndRecord(HistoryEntry(.resigned(reason), epoch: epoch), at: storeTime)
+            logAndRecord(HistoryEntry(.resigned(reason), epoch: epoch), at: storeTime)
         case .lostLease(let epoch):
-            auditAndRecord(HistoryEntry(.lostLease, epoch: epoch), at: storeTime)
+            logAndRecord(HistoryEntry(.lostLease, epoch: epoch), at: storeTime)
         case .diedEarly(let id, let errcode):
             let entry = HistoryEntry(.diedEarly(isSingleNode: isSingleNode), app: id, errcode: errcode)
-            auditAndRecord(entry, at: storeTime)
+            logAndRecord(entry, at: storeTime)
         case .storedLate(let id):
-            auditAndRecord(HistoryEntry(.storedLate, app: id), at: storeTime)
+            logAndRecord(HistoryEntry(.storedLate, app: id), at: storeTime)
         case .fetched(let id, let credential, let duration):
             reportFetch(of: credential, for: id, took: duration, at: storeTime)
         case .fetchFailed(let fetch):
@@ -84,14 +84,14 @@ final class Reporter: Sendable {
             fingerprint: credential.fingerprint,
             tookMs: took.milliseconds
         )
-        auditAndRecord(entry, at: storeTime)
+        logAndRecord(entry, at: storeTime)
     }
 
     private func reportFailure(of fetch: Notice.FailedFetch, at storeTime: Instant?) {
         let id = fetch.credentialID
         let event = HistoryEvent.fetchFailed(id, fetch.cause, fetch.failure, retryAfter: fetch.retryAfter)
         let entry = HistoryEntry(event, app: id, errcode: fetch.failure.errcode)
-        audit(entry)
+        logAuditLine(entry)
 
         // The history is short, so skip a failure that only repeats the previous one.
         let errcode = fetch.failure.errcode ?? 0
@@ -103,13 +103,13 @@ final class Reporter: Sendable {
     }
 
     /// Writes the audit line for an entry, and adds it to the history.
-    func auditAndRecord(_ entry: HistoryEntry, at storeTime: Instant?) {
-        audit(entry)
+    func logAndRecord(_ entry: HistoryEntry, at storeTime: Instant?) {
+        logAuditLine(entry)
         record(entry, at: storeTime)
     }
 
     /// Writes only the audit line.
-    func audit(_ entry: HistoryEntry) {
+    func logAuditLine(_ entry: HistoryEntry) {
         var metadata = directory.logMetadata(for: entry.app)
         metadata["audit"] = .stringConvertible(true)
         metadata["type"] = "\(entry.kind.rawValue)"
