@@ -72,7 +72,7 @@ struct LogFollower: Sendable {
             stableSince = nil
         }
 
-        // When rereading a long list, most records are entries that we have, and need not be decoded again.
+        // When rereading a long list, most records are entries that we have, and need not be decoded or merged again.
         var knownEntries: [[UInt8]: RegistryEntry] = [:]
         var hasMore = true
         while hasMore {
@@ -80,13 +80,14 @@ struct LogFollower: Sendable {
             let page = try await log.read(after: position)
             if page.isFromStart {
                 startOver(with: registry)
-                let known = page.hasMore ? registry.allEntries : Array(registry.entries.values)
-                knownEntries = Dictionary(uniqueKeysWithValues: known.map { ($0.json, $0) })
+                let entries = page.hasMore ? registry.allEntries : Array(registry.entries.values)
+                knownEntries = Dictionary(uniqueKeysWithValues: entries.map { ($0.json, $0) })
             }
 
             for json in page.records {
-                guard let entry = knownEntries[json] ?? RegistryEntry(json: json) else { continue }
-                if registry.merge(entry) {
+                let known = knownEntries[json]
+                guard let entry = known ?? RegistryEntry(json: json) else { continue }
+                if known == nil, registry.merge(entry) {
                     added.append(entry)
                 }
                 noteInLog(entry, of: registry)
