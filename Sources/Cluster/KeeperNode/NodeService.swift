@@ -208,11 +208,11 @@ package final class NodeService: Sendable {
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.store.run() }
-            group.addTask { await self.registrar.run(apply: self.apply) }
+            group.addTask { await self.registrar.run(on: self.inbox) }
             group.addTask { await self.puller.run() }
             group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
-            group.addTask { await self.historyReader.importChanges() }
+            group.addTask { await self.importLegacyChanges() }
             group.addTask { await self.mirrors.run(knowsAllApps: self.knowsAllApps) }
             group.addTask { await self.memberMonitor.run() }
             group.addTask { await self.alarmMonitor.run() }
@@ -312,21 +312,14 @@ package final class NodeService: Sendable {
         }
     }
 
-    private func apply(_ update: Registrar.Update) async {
-        let apps = update.directory.configuration.apps.compactMap(\.spec)
-        guard let changed = update.changedApps else {
-            let digest = update.file.configuration.inventoryDigest
-            await inbox.send(.reloaded(apps, inventoryDigest: digest), with: update.directory)
-            return
-        }
-        let affectsOnlyClients = changed.isEmpty
-        await inbox.send(affectsOnlyClients ? .woke : .configured(apps, changed: changed), with: update.directory)
-    }
-
     /// Whether this node has the latest run-time apps, and the same configuration file as its peers.
     private func knowsAllApps() -> Bool {
         guard registrar.state.storeError == nil else { return false }
         return table.node.differingPeers.isEmpty
+    }
+
+    private func importLegacyChanges() async {
+        await LegacyChanges(history: historyReader, registrar: registrar).copyToAuditTrail()
     }
 
     private func watchRegistry() async {

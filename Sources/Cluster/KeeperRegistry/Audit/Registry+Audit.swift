@@ -6,12 +6,7 @@ extension Registry {
     package static let maxAuditedChanges = 10_000
 
     /// The records, in no particular order.
-    package var auditRecords: [HistoryEntry] {
-        entries.values.compactMap { entry in
-            guard case .audit(let record) = entry.content else { return nil }
-            return record
-        }
-    }
+    package var auditRecords: [HistoryEntry] { trail.entries.compactMap(\.auditRecord) }
 
     /// Returns the entries for new records, which follow all known ones even if a clock is wrong.
     func entries(recording records: [HistoryEntry], versionID: UInt32) -> [RegistryEntry] {
@@ -24,7 +19,7 @@ extension Registry {
 }
 
 extension RegistryEntry {
-    /// Creates the entry for a record from the history of format 1, which is the same on every node.
+    /// Creates the entry for a record that has a time of its own, so that every node creates the same one.
     init(importing record: HistoryEntry) {
         self.init(record, version: Version(counter: Int(record.atMs), id: 0))
     }
