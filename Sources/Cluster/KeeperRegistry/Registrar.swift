@@ -38,16 +38,16 @@ package final class Registrar: Sendable {
     /// This queue is bounded by the server, which limits the number of concurrent changes.
     private let jobs = AsyncStream<Job>.makeStream()
 
-    /// Reads the node's local copy and merges in the store's entries.
+    /// Merges the store's entries into the node's local copy.
     ///
     /// If the store is unavailable, the node starts with only its local copy.
     ///
     /// - Parameters:
     ///   - file: The node's configuration.
-    ///   - copy: Where the node keeps its entries.
+    ///   - saved: The local copy.
     ///   - log: The cluster's log, or nil for a single node.
-    package init(file: Configuration, copy: RegistryFile, log: RegistryLog?) async throws(RegistryFile.Unusable) {
-        var replica = try Replica(file: file, copy: copy, log: log)
+    package init(file: Configuration, saved: SavedRegistry, log: RegistryLog?) async {
+        var replica = Replica(file: file, saved: saved, log: log)
         await replica.catchUp(isPoll: true)
         // Retry, because a busy machine can time out here, and the node would then briefly accept a revoked key.
         for _ in 0..<Self.startupRetries {
@@ -56,7 +56,7 @@ package final class Registrar: Sendable {
             _ = await Task.pause(for: Self.pollPeriod)
             await replica.catchUp(isPoll: true)
         }
-        await replica.noticeFileChanges()
+        await replica.applyFile(replacing: saved.callbackKeys)
         // Detect an unwritable state directory at startup, not when the operator urgently needs to revoke a key.
         if replica.state.directory.configuration.hasAdmin {
             try? await replica.requireDisk()

@@ -27,16 +27,15 @@ struct Replica: Sendable {
     private var copy: LocalCopy
     private var savedKeys: SavedCallbackKeys
 
-    init(file: Configuration, copy: RegistryFile, log: RegistryLog?) throws(RegistryFile.Unusable) {
-        let contents = try copy.read()
-        let state = Registrar.State(registry: Registry(file: file, copy: contents))
+    init(file: Configuration, saved: SavedRegistry, log: RegistryLog?) {
+        let state = Registrar.State(registry: Registry(file: file, copy: saved.contents))
         published = PublishedState(state)
         registry = state.registry
         directory = state.directory
         entryFailures = state.entryFailures
         follower = log.map(LogFollower.init)
-        self.copy = LocalCopy(copy, contents: contents)
-        savedKeys = SavedCallbackKeys(in: copy.callbackKeys)
+        copy = LocalCopy(saved.copy, contents: saved.contents)
+        savedKeys = SavedCallbackKeys(in: saved.copy.callbackKeys)
     }
 
     var state: Registrar.State {
@@ -195,13 +194,8 @@ struct Replica: Sendable {
         await applyFile(replacing: formerKeys)
     }
 
-    /// Compares the file with the one that the node had before it started.
-    mutating func noticeFileChanges() async {
-        await applyFile(replacing: savedKeys.read())
-    }
-
     /// Makes the file take effect, together with a grace period for the callback keys that it has replaced.
-    private mutating func applyFile(replacing formerKeys: [CallbackKeyPair]) async {
+    mutating func applyFile(replacing formerKeys: [CallbackKeyPair]) async {
         let retired = registry.entries(
             retiring: formerKeys,
             unixMilliseconds: Date.now.unixMilliseconds,

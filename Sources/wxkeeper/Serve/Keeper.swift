@@ -54,7 +54,8 @@ struct Keeper {
         }
 
         let stores = try await StartStep.opening(state) { try Stores(for: configuration, logger: logger) }
-        let registrar = try await Registrar(file: configuration, copy: stores.registryCopy, log: stores.registryLog)
+        let saved = try await StartStep.opening(state) { try SavedRegistry(reading: stores.registryCopy) }
+        let registrar = await Registrar(file: configuration, saved: saved, log: stores.registryLog)
         for message in DirectoryReview(registrar.state.directory).all {
             logger.log(message)
         }
@@ -81,18 +82,20 @@ struct Keeper {
             tenures: parts.view.directory.tenures,
             consumer: traffic.recorder.add
         )
-        let broker = EventBroker(
-            node: parts.view,
-            host: parts.callbackHost,
-            sections: parts.sections,
-            alarmBoard: parts.alarmBoard,
-            folder: configuration.node.state,
-            queue: stores.redis.map { SharedQueue(in: $0.session) },
-            keyring: stores.eventKeyring,
-            maxDeliveries: budget.deliveries,
-            recorder: recorder,
-            logger: logger
-        )
+        let broker = try await StartStep.opening(state) {
+            EventBroker(
+                node: parts.view,
+                host: parts.callbackHost,
+                sections: parts.sections,
+                alarmBoard: parts.alarmBoard,
+                folder: configuration.node.state,
+                queue: stores.redis.map { SharedQueue(in: $0.session) },
+                keyring: stores.eventKeyring,
+                maxDeliveries: budget.deliveries,
+                recorder: recorder,
+                logger: logger
+            )
+        }
 
         server = try KeeperServer(
             node: parts,

@@ -46,7 +46,7 @@ private struct Harness {
             keyring: keyring
         )
         let log = RegistryLog(in: store, cluster: "test", keyring: keyring)
-        let registrar = try await Registrar(file: makeConfiguration(), copy: copy, log: log)
+        let registrar = try await Registrar(file: makeConfiguration(), saved: SavedRegistry(reading: copy), log: log)
 
         return try await withThrowingDiscardingTaskGroup { group in
             group.addTask { await store.run() }

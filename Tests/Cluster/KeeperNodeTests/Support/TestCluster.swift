@@ -63,7 +63,7 @@ final class TestCluster {
 
         let log = LogRecorder()
         let copy = RegistryFile(folder: "\(folder)/\(name)", keyring: Keyring(secret))
-        let registrar = try await Registrar(file: configuration, copy: copy, log: nil)
+        let registrar = try await Registrar(file: configuration, saved: SavedRegistry(reading: copy), log: nil)
         let service = NodeService(
             registrar: registrar,
             store: spy,
