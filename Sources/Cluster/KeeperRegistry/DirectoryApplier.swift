@@ -2,6 +2,8 @@ package import KeeperConfiguration
 package import KeeperCore
 
 /// The running node, which serves each directory that its `Registrar` makes.
+///
+/// `LoopInbox` implements it.
 package protocol DirectoryApplier: Sendable {
     /// Returns once the directory has taken effect.
     func apply(_ update: DirectoryUpdate) async

@@ -165,7 +165,7 @@ struct LogFollower: Sendable {
         return try await log.append(batch.reversed(), at: position)
     }
 
-    /// Has these entries written to the log later, unless a `pull` finds them there first.
+    /// Queues these entries for `push` or `pushAuditBatch`, unless a `pull` finds them there first.
     mutating func expect(_ entries: [RegistryEntry]) {
         for entry in entries {
             if let position = entry.auditPosition {
@@ -191,7 +191,7 @@ struct LogFollower: Sendable {
 extension RegistryEntry.Name {
     /// Definitions follow revocations, so that a node that reads a partial log does not accept a revoked key.
     ///
-    /// The audit trail may be long, and no request depends on it.
+    /// The audit trail comes last, because it may be long.
     fileprivate var turnInLog: Int {
         switch self {
         case .item: 1

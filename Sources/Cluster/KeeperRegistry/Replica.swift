@@ -34,8 +34,8 @@ struct Replica: Sendable {
         directory = state.directory
         entryFailures = state.entryFailures
         follower = log.map(LogFollower.init)
-        copy = LocalCopy(saved.copy, contents: saved.contents)
-        savedKeys = SavedCallbackKeys(in: saved.copy.callbackKeys)
+        copy = LocalCopy(saved.file, contents: saved.contents)
+        savedKeys = SavedCallbackKeys(in: saved.file.callbackKeys)
     }
 
     var state: Registrar.State {
@@ -53,7 +53,11 @@ struct Replica: Sendable {
     /// Makes a change, or for a preview, returns it without writing anything.
     ///
     /// - Returns: Nil if nothing was done, and a retry may succeed shortly.
-    mutating func make(_ request: ChangeRequest, isPreview: Bool) async throws(ChangeRejection) -> Change? {
+    mutating func make(
+        _ request: ChangeRequest,
+        isPreview: Bool,
+        hasCheckedDisk: Bool = false
+    ) async throws(ChangeRejection) -> Change? {
         // 1. Catch up. If Redis has just lost data, the other nodes may still write back newer entries.
         await catchUp()
         let outage = follower?.error
@@ -73,19 +77,23 @@ struct Replica: Sendable {
         let draft = planner.draft(of: try planner.plan())
         let change = draft.change
         let isWriting = !isPreview && !draft.entries.isEmpty
-        if isWriting {
+        if isWriting, !hasCheckedDisk {
             try await requireDisk()
         }
 
         // 3. Append to Redis, or decide to go on without it.
         var redisFailure = outage.map(ChangeRejection.storeUnavailable)
         if isWriting, redisFailure == nil, let follower {
+            var hasLostRace = false
             do {
-                let isNextInLog = try await follower.append(draft.entries)
-                guard isNextInLog else { return nil }
+                hasLostRace = try await !follower.append(draft.entries)
             } catch {
                 // Only an error reply proves that nothing was written.
                 redisFailure = error.rejection == nil ? .unconfirmed(change.summary) : .storeUnavailable(error)
+            }
+            if hasLostRace {
+                // While other nodes restore the audit trail, checking a slow disk would make us lose every race.
+                return hasCheckedDisk ? nil : try await make(request, isPreview: false, hasCheckedDisk: true)
             }
         }
         if let redisFailure, change.effect != .onlyRemovesAccess { throw redisFailure }
@@ -139,7 +147,8 @@ struct Replica: Sendable {
         }
         do {
             try await exchangeEntries()
-            if isPoll {
+            // After an error, only a write shows that Redis accepts writes again.
+            if isPoll || follower?.error != nil {
                 try await follower?.pushAuditBatch(from: registry.trail)
             }
             follower?.finishExchange(with: nil)

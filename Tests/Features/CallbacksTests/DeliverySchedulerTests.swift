@@ -151,18 +151,18 @@ private func makeWorld(seed: UInt64 = 0, subscribers count: Int = 1, maxRequests
         #expect(world.arrival(of: [0], at: latecomer) < 23)
     }
 
-    @Test func `retries that hang leave room for a new event`() throws {
-        let world = try makeWorld()
+    @Test(arguments: seeds)
+    func `retries that hang leave room for a new event`(seed: UInt64) throws {
+        let world = try makeWorld(seed: seed)
         let id = world.subscribers[0]
         world.programs[id]?.failures = Dictionary(uniqueKeysWithValues: (0..<30).map { ($0, .timedOut) })
-        world.programs[id]?.downtime = 0..<10
-        world.programs[id]?.failureWhileDown = .status(502)
         world.push(0..<30, to: id, at: 1)
+        let time = 500 + Double(seed) * 8
 
-        world.push([30], to: id, at: 40)
-        world.run(until: 42)
+        world.push([30], to: id, at: time)
+        world.run(until: time + 1)
 
-        #expect(world.arrival(of: [30], at: id) < 41)
+        #expect(world.deliveries(to: id).map(\.number) == [30])
     }
 
     @Test func `a subscriber that fails in two ways still gets few requests`() throws {

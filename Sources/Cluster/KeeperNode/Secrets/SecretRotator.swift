@@ -153,7 +153,8 @@ package actor SecretRotator {
             nextSweep = .now
         }
 
-        // Save this before publishing it, so that the next start agrees with what `status` has said.
+        // Save this before publishing it, so that the next start agrees with what `status` has said. If the disk fails,
+        // `run` saves it later, and until then a start only insists on the secondary secret for longer.
         let hasSecondaryData = hasSecondaryWriter || (ledger.hasSecondaryData && !hasReencrypted)
         if hasSecondaryData != ledger.hasSecondaryData {
             ledger.hasSecondaryData = hasSecondaryData

@@ -42,8 +42,8 @@ struct CircuitBreaker {
     private static let minProbeInterval = Duration.milliseconds(450)
     /// The pace that all rejecting subscribers share, so that hundreds of them cost little more than a few.
     private static let sharedProbeInterval = Duration.milliseconds(50)
-    /// Probes that hang must leave room in the `SendWindow` for new events.
-    private static let maxInFlightForPace = 3
+    /// Probes that hang must leave room in the smallest `SendWindow` for new events.
+    private static let maxInFlight = 3
 
     private var lastSignOfLife = Date.distantPast
     private var lastErrorFromProgram = Date.distantPast
@@ -66,8 +66,8 @@ struct CircuitBreaker {
         if outage.isUnreachable { return hasBackedOff ? .probe(.retries) : .nothing }
 
         let interval = max(Self.minProbeInterval, Self.sharedProbeInterval * rejectingCount)
-        let keepsPace = inFlightCount < Self.maxInFlightForPace && now.hasPassed(interval, since: outage.lastProbe)
-        guard keepsPace || hasBackedOff else { return .newEvents }
+        let isProbeDue = hasBackedOff || now.hasPassed(interval, since: outage.lastProbe)
+        guard isProbeDue, inFlightCount < Self.maxInFlight else { return .newEvents }
 
         let wasLastProbeNewest = outage.lastProbeOfNewest == outage.lastProbe
         let isNewestDue = !wasLastProbeNewest && outage.hasBackedOff(since: outage.lastProbeOfNewest, at: now)
