@@ -33,6 +33,19 @@ package enum CheckPhrase {
         zh: "本节点还没有保存集群在线添加的应用和客户端；加上 --live 可以从 Redis 读取"
     )
 
+    static func timedOut(stateDirectory: String, after timeout: Duration) -> Localized {
+        Localized(
+            en: """
+                node.state: the check has not finished after \(timeout), so the disk that holds \
+                \(verbatim: stateDirectory) may be hanging; look at that disk and the kernel's log (`dmesg`)
+                """,
+            zh: """
+                node.state：检查超过 \(timeout)仍未完成，\(verbatim: stateDirectory) 所在的磁盘可能卡住了。\
+                请检查该磁盘和内核日志（`dmesg`）
+                """
+        )
+    }
+
     package static func alreadyRunning(_ node: NodeName, on address: HostPort) -> Localized {
         Localized(
             en: """

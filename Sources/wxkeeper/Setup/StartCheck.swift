@@ -8,13 +8,18 @@ import KeeperNode
 import KeeperRegistry
 import KeeperStore
 import Localization
+import NIOCore
+import NIOPosix
 import Storage
+import Threads
 
 /// Rehearses the steps that `serve` takes after it has read the configuration.
 ///
 /// It writes only temporary files, so it is safe while the node is running.
 struct StartCheck {
     private static let nodeTimeout = Duration.seconds(5)
+    /// The steps that use the network have their own, much shorter timeouts.
+    private static let timeout = Duration.seconds(30)
 
     /// The configuration, which gains the default clients and the run-time changes as the check runs.
     private(set) var configuration: Configuration
@@ -35,6 +40,23 @@ struct StartCheck {
     ///
     /// - Parameter readsRedis: Whether to include the changes that the node has not stored yet.
     mutating func run(readsRedis: Bool) async {
+        // The steps block on the disk, so they get a thread that we can abandon.
+        let thread = TaskThread(isUrgent: false)
+        let result = MultiThreadedEventLoopGroup.singleton.any().makePromise(of: StartCheck.self)
+        Task(executorPreference: thread) { [self] in
+            var check = self
+            await check.runSteps(readsRedis: readsRedis)
+            result.succeed(check)
+        }
+
+        guard let finished = await result.futureResult.value(before: .now + Self.timeout) else {
+            errors.append(CheckPhrase.timedOut(stateDirectory: node.state, after: Self.timeout).translated)
+            return
+        }
+        self = finished
+    }
+
+    private mutating func runSteps(readsRedis: Bool) async {
         let running = LocalNode(stateDirectory: node.state)
         for (setting, address) in node.listenAddresses {
             await checkPort(address, setBy: setting, running: running)

@@ -157,7 +157,8 @@ private func makeWorld(seed: UInt64 = 0, subscribers count: Int = 1, maxRequests
         let id = world.subscribers[0]
         world.programs[id]?.failures = Dictionary(uniqueKeysWithValues: (0..<30).map { ($0, .timedOut) })
         world.push(0..<30, to: id, at: 1)
-        let time = 500 + Double(seed) * 8
+        // By then every event has had its first attempt, and the window has shrunk to four.
+        let time = 330 + Double(seed) * 8
 
         world.push([30], to: id, at: time)
         world.run(until: time + 1)

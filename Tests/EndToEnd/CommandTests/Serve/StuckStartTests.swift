@@ -21,6 +21,20 @@ import Testing
         }
     }
 
+    @Test func `check gives up on a disk that hangs, and names the directory`() async throws {
+        try await Machine.with { machine in
+            try machine.configure(clientSection)
+            try await machine.sandbox.compileLibrary("stall_changes.c")
+            try machine.sandbox.write("", to: "trigger")
+
+            let variables = "LD_PRELOAD=./stall_changes.so TRIGGER=trigger WXKEEPER_STATE=state"
+            let check = try await machine.start("\(variables) wxkeeper check --config a.yaml")
+
+            #expect(try await check.ended() != .exited(0))
+            #expect(check.output.contains("state may be hanging"), "\(check.output)")
+        }
+    }
+
     @Test func `a node that cannot read its configuration in time exits, and says so`() async throws {
         try await Machine.with { machine in
             try await machine.makeBlockingPipe("a.yaml")
