@@ -143,7 +143,7 @@ import WeChatSimulator
         var knownLabels: Set = ["namespace"]
         for selector in selectors(in: query) {
             var series = try await prometheus.series(of: selector)
-            if series.isEmpty, try await isAlarmInSources(selector) {
+            if series.isEmpty, try isDeclaredAlarm(selector) {
                 series = try await prometheus.series(of: "wxkeeper_alarms")
             }
             #expect(!series.isEmpty, "nothing matches \(selector)")
@@ -166,12 +166,11 @@ import WeChatSimulator
         return operands.matches(of: /\b[a-z_]\w*(?:\{[^}]*\})?/).map { String($0.output).replacing("!=", with: "=") }
     }
 
-    /// Whether a selector asks for a kind of alarm that the sources define.
+    /// Whether a selector asks for a kind of alarm that `AlarmKind` declares.
     ///
     /// Some kinds have a series only while they are raised, which can take many minutes or a full disk.
-    private func isAlarmInSources(_ selector: String) async throws -> Bool {
+    private func isDeclaredAlarm(_ selector: String) throws -> Bool {
         guard let match = selector.wholeMatch(of: /wxkeeper_alarms\{kind=(?<kind>"[a-z-]+")\}/) else { return false }
-        let arguments = ["-rqE", "--include=*.swift", "(code|kind): \(match.kind)", repositoryPath + "/Sources"]
-        return try await ProcessResult(running: "grep", arguments).terminationStatus == .exited(0)
+        return try readFile(repositoryPath + "/Sources/Platform/Alarms/AlarmKind.swift").contains(match.kind)
     }
 }
