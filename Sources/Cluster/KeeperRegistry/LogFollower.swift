@@ -118,7 +118,7 @@ struct LogFollower: Sendable {
 
     // MARK: Writing
 
-    /// Writes one batch of the entries that are missing from the log, apart from those of the audit trail.
+    /// Writes one batch of the entries that are missing from the log, apart from most of the audit trail.
     ///
     /// Call `pull` first.
     ///
@@ -137,10 +137,17 @@ struct LogFollower: Sendable {
 
         // Compaction keeps only the first batch. Every node, including this one, sees the rest as lost and writes it
         // back.
-        let entries = needsCompaction ? registry.allEntries : missingFromLog.compactMap { registry.entries[$0] }
-        let ordered = entries.sorted { $0.header.name.turnInLog < $1.header.name.turnInLog }
+        let entries = needsCompaction ? registry.allEntries : urgentEntries(of: registry)
+        let turns = Dictionary(grouping: entries, by: TurnInLog.init)
+        let ordered = TurnInLog.allCases.flatMap { turns[$0, default: []] }
         _ = try await log.append(Self.firstBatch(of: ordered), at: position, isReplacing: needsCompaction)
         return false
+    }
+
+    /// The missing entries that decide what a client may do or see.
+    private func urgentEntries(of registry: Registry) -> [RegistryEntry] {
+        let starts = registry.tenureRecords.values.filter(missingAuditEntries.contains)
+        return missingFromLog.compactMap { registry.entries[$0] } + starts.compactMap { registry.trail[$0] }
     }
 
     /// Writes one batch of the audit entries that are missing from the log, unless it has changed since `pull`.
@@ -148,7 +155,8 @@ struct LogFollower: Sendable {
     /// A change has to read every batch before it can append, and has to start again if one comes in between. So call
     /// this only once per poll, however many entries are missing.
     mutating func pushAuditBatch(from trail: AuditTrail) async throws(StoreError) {
-        let batch = Self.firstBatch(of: missingAuditEntries.lazy.compactMap { trail[$0] })
+        // Newest first, so that a reader of a partial log has every handover that hides a record before it has that.
+        let batch = Self.firstBatch(of: missingAuditEntries.sorted(by: >).lazy.compactMap { trail[$0] })
         guard !batch.isEmpty else {
             // The trail has deleted any that remain.
             missingAuditEntries = []
@@ -188,15 +196,22 @@ struct LogFollower: Sendable {
     }
 }
 
-extension RegistryEntry.Name {
-    /// Definitions follow revocations, so that a node that reads a partial log does not accept a revoked key.
-    ///
-    /// The audit trail comes last, because it may be long.
-    fileprivate var turnInLog: Int {
-        switch self {
-        case .item: 1
-        case .audit: 2
-        default: 0
+/// The order in which entries are written back, so that a node that reads a partial log grants nothing by mistake.
+private enum TurnInLog: CaseIterable {
+    /// Without it, a definition would bring a revoked key back.
+    case restriction
+    /// Without it, a definition would show a name's new holder the data of the earlier one.
+    case tenureStart
+    case definition
+    case otherAuditRecord
+
+    init(of entry: RegistryEntry) {
+        if let record = entry.auditRecord {
+            self = TenureStart(recordedIn: record) == nil ? .otherAuditRecord : .tenureStart
+        } else if case .item = entry.header.name {
+            self = .definition
+        } else {
+            self = .restriction
         }
     }
 }

@@ -28,6 +28,8 @@ package struct Registry: Sendable {
     /// The names of the `replacement` entries, by the digest of the key that they replace.
     private(set) var replacements: [String: Set<RegistryEntry.Name>] = [:]
     private(set) var trail = AuditTrail()
+    /// Where the trail has the record that began each tenure, unless it has deleted that.
+    private(set) var tenureRecords: [DirectoryItem: AuditTrail.Position] = [:]
     /// The sections that record handovers of names, until they are full.
     private var sectionsWithAllHandovers: Set<AuditTrail.Section> = [.changes, .fileEdits]
     /// Sessions and callback keys that expired before this Unix time need no entry.
@@ -67,7 +69,10 @@ package struct Registry: Sendable {
         if let deleted {
             digest.toggle(deleted)
         }
-        tenures.apply(record)
+        if let start = TenureStart(recordedIn: record), start.time > tenures.start(of: start.item) {
+            tenures.begin(start.item, at: start.time)
+            tenureRecords[start.item] = entry.auditPosition
+        }
 
         // A full section may have lost the record of a handover. From now on, we see each one before it is deleted.
         if sectionsWithAllHandovers.contains(section), let oldest = trail.oldest(inFull: section) {

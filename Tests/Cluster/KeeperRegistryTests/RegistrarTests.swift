@@ -67,9 +67,23 @@ private struct Harness {
         try await copy.write(entries.map(\.json))
     }
 
+    func waitForFirstBatch() async throws {
+        try await eventually("the log has records") { try await redis.run("LLEN", logKey) != "0" }
+    }
+
     /// Each change has an audit record besides its entries.
     func waitForLog(ofLength length: Int) async throws {
         try await eventually("the log has \(length) records") { try await redis.run("LLEN", logKey) == "\(length)" }
+    }
+}
+
+/// Audit records that follow everything that a test does, oldest first.
+private func laterRecords(count: Int) -> [HistoryEntry] {
+    let start = Date.now.unixMilliseconds + 3_600_000
+    return (start..<start + count).map { time in
+        var record = ChangeRequest.revoke("gone").record(of: .revokedClient("gone"))
+        record.atMs = Int64(time)
+        return record
     }
 }
 
@@ -144,6 +158,35 @@ extension Registrar.State {
             let registry = try await harness.run("b").registry
             #expect(registry.expiry(ofKey: Crypto.sha256(fileKey.utf8).hex) == Registry.revoked)
             #expect(registry.auditRecords.count < Registry.maxAuditedChanges)
+        }
+    }
+
+    @Test func `after Redis is flushed, a client does not return without the start of its tenure`() async throws {
+        try await Harness.with { harness in
+            let start = try await harness.run("a") { registrar in
+                _ = try await registrar.commit(.putClient("shop"))
+                await registrar.importRecords(laterRecords(count: 4000))
+                return registrar.tenures.start(of: .client("shop"))
+            }
+            try await harness.redis.run("FLUSHALL")
+            try await harness.run("a") { _ in try await harness.waitForFirstBatch() }
+
+            let state = try await harness.run("b")
+            #expect(state.has(client: "shop"))
+            #expect(state.registry.tenures.start(of: .client("shop")) == start)
+        }
+    }
+
+    @Test func `the audit trail is written back from its newest end`() async throws {
+        try await Harness.with { harness in
+            let records = laterRecords(count: 4000)
+            try await harness.run("a") { await $0.importRecords(records) }
+            try await harness.redis.run("FLUSHALL")
+            try await harness.run("a") { _ in try await harness.waitForFirstBatch() }
+
+            let times = try await harness.run("b").registry.auditRecords.map(\.atMs).sorted()
+            #expect(!times.isEmpty)
+            #expect(times == records.suffix(times.count).map(\.atMs))
         }
     }
 

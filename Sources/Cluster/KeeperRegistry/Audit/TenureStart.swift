@@ -1,36 +1,46 @@
 import KeeperConfiguration
 import KeeperCore
 
-extension Tenures {
-    /// Begins a new tenure if the record is of a change that may give a name to another team.
-    mutating func apply(_ record: HistoryEntry) {
+/// A change that may give the name of an app or a client to another team, and so begins a new tenure.
+struct TenureStart {
+    let item: DirectoryItem
+    /// In Unix milliseconds.
+    let time: Int
+
+    /// Returns nil if the record is of no such change.
+    init?(recordedIn record: HistoryEntry) {
         let change: DirectoryChange
         switch record.event {
         case .changed(let made, _), .mayHaveChanged(let made, _): change = made
-        default: return
+        default: return nil
         }
-        let time = Int(record.atMs)
+        let atChange = Int(record.atMs)
         // A change's details are recorded a millisecond after it, and may name the former holder's subscribers.
-        let afterDetails = time + 2
+        let afterDetails = atChange + 2
         let settings = record.settings?.map(\.name) ?? []
 
         switch change {
         case .removedApp(let id):
-            begin(.app(id), at: afterDetails)
+            self.init(of: .app(id), at: afterDetails)
         case .editedApp(let id, let keys) where (keys + settings).contains("corpid"):
-            begin(.app(id), at: afterDetails)
+            self.init(of: .app(id), at: afterDetails)
         case .revokedClient(let id):
-            begin(.client(id), at: afterDetails)
+            self.init(of: .client(id), at: afterDetails)
         case .addedApp(let id):
             // Other nodes go on serving a removed app until they learn of it.
-            begin(.app(id), at: time)
+            self.init(of: .app(id), at: atChange)
         case .addedClient(let id):
-            begin(.client(id), at: time)
+            self.init(of: .client(id), at: atChange)
         case .editedClient(let id, let keys) where (keys + settings).contains("apps"):
-            begin(.client(id), at: time)
+            self.init(of: .client(id), at: atChange)
         default:
-            break
+            return nil
         }
+    }
+
+    private init(of item: DirectoryItem, at time: Int) {
+        self.item = item
+        self.time = time
     }
 }
 
