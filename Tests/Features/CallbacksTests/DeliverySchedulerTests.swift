@@ -102,7 +102,7 @@ private func makeWorld(seed: UInt64 = 0, subscribers count: Int = 1, maxRequests
         world.run(until: 11.6)
 
         #expect(world.deliveries(to: id).map(\.number) == Array(0..<100))
-        #expect(world.deliveries(to: id).first?.start ?? .infinity < 1.35)
+        #expect(try #require(world.deliveries(to: id).first).start < 1.35)
     }
 
     @Test func `a node polls once a second after its events are delivered`() throws {

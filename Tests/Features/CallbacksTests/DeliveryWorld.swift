@@ -186,10 +186,11 @@ final class DeliveryWorld {
         for kind in claim.kinds {
             let rows = queues[id, default: []]
             let due = rows.indices.filter { isDue(rows[$0], in: source) }
+            let retries = due.compactMap { index in rows[index].due.map { (index: index, due: $0) } }
             let ordered: [Int] =
                 switch kind {
                 case .new: due.filter { rows[$0].due == nil }
-                case .retries: due.filter { rows[$0].due != nil }.sorted { rows[$0].due ?? 0 < rows[$1].due ?? 0 }
+                case .retries: retries.sorted { $0.due < $1.due }.map(\.index)
                 case .newest: due.reversed()
                 }
             for index in ordered.prefix(claim.limit - events.count) {

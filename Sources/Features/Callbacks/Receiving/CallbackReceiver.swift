@@ -118,9 +118,10 @@ package final class CallbackReceiver: Sendable {
         attribute(requester, to: app, isVerified: false)
         let signature: String
         do {
-            (_, signature) = try verifiers.firstPassing { verifier throws(CallbackRejection) in
+            let passed = try verifiers.firstPassing { verifier throws(CallbackRejection) in
                 try verifier.checkQuery(ofPush: query, at: times)
             }
+            signature = passed.value
         } catch {
             return rejectPush(request, because: error, app: app, from: requester)
         }
@@ -142,9 +143,11 @@ package final class CallbackReceiver: Sendable {
         let verifier: CallbackVerifier
         let message: [UInt8]
         do {
-            (verifier, message) = try verifiers.firstPassing { verifier throws(CallbackRejection) in
+            let passed = try verifiers.firstPassing { verifier throws(CallbackRejection) in
                 try verifier.message(inPush: body, query: query, at: times)
             }
+            verifier = passed.verifier
+            message = passed.value
         } catch {
             return rejectPush(request, because: error, app: app, from: requester)
         }
