@@ -55,16 +55,18 @@ struct NodeContext {
 
     /// When a token that was checked just now is due for its next routine check.
     ///
-    /// Apps that started together would stay together. So if there are many, each is checked at its own point in the
-    /// interval, which `jitter` picks.
+    /// Apps that started together would stay together. So if there are many, they are spread over the interval in
+    /// batches, and `jitter` picks the batch.
     func nextWatch(_ policy: TokenPolicy, jitter: Double) -> Instant {
         let wanted = schedule.watch ?? policy.watchInterval
         guard wanted != .zero else { return .never }
         let interval = max(wanted, checkRound)
         guard appCount > Schedule.maxUnspreadChecks else { return now + interval }
 
-        let round = (now.sinceOrigin / interval - jitter).rounded(.down)
-        return Instant(interval.scaled(by: round + 1 + jitter)) + .milliseconds(1)
+        let batch = Int(interval.scaled(by: jitter) / Schedule.checkBatchPeriod)
+        let offset = Schedule.checkBatchPeriod * batch
+        let round = ((now.sinceOrigin - offset) / interval).rounded(.down)
+        return Instant(interval.scaled(by: round + 1) + offset) + .milliseconds(1)
     }
 
     /// The real time between routine checks, or nil unless there are too many apps for the intended one.

@@ -256,7 +256,12 @@ package struct Schedule: Equatable, Sendable {
     ///
     /// WeChat reportedly allows only 1000 probes a day.
     static let minDefaultProbePause = Duration.seconds(120)
-    /// Up to this many apps may be checked at the same moment.
+    /// The time between two batches of routine checks.
+    ///
+    /// Waking the threads costs more than a check. A batch averages at most 25 checks, which leaves room for other
+    /// steps within `maxConcurrentSteps`.
+    static let checkBatchPeriod = Duration.milliseconds(500)
+    /// The checks of up to this many apps are not spread out.
     static let maxUnspreadChecks = 20
     /// The minimum time between two rounds of checks that clock jumps cause.
     static let jumpCheckSpacing = Duration.seconds(2)

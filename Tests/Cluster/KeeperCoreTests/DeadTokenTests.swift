@@ -77,4 +77,15 @@ import Testing
         #expect((50...90).contains(busiestSecond))
         #expect(cluster.leader.snapshot.node.stretchedWatch == .seconds(30))
     }
+
+    @Test func `the checks of many apps come in two batches a second`() {
+        let specs = (1000..<1300).map { CredentialSpec.token(of: "wx\($0)", .stable) }
+        let cluster = SimulatedCluster(specs, schedules: [Schedule()], settles: false)
+        cluster.run(for: 60)
+
+        let times = cluster.calls.map(\.time).filter { (30..<50).contains($0) }.sorted()
+        let pauseCount = zip(times, times.dropFirst()).count { $1 - $0 > 0.25 }
+        #expect(times.count >= 550)
+        #expect((38...40).contains(pauseCount))
+    }
 }
