@@ -157,6 +157,13 @@ static inline CURLM *ccurl_multi_init(long max_connections) {
     return multi;
 }
 
+/// Returns a share handle for TLS sessions, or NULL. It has no locks.
+static inline CURLSH *ccurl_session_share_init(void) {
+    CURLSH *share = curl_share_init();
+    if (share) curl_share_setopt(share, CURLSHOPT_SHARE, CURL_LOCK_DATA_SSL_SESSION);
+    return share;
+}
+
 /// Sets the function that libcurl calls to say which events it is waiting for on a socket.
 static inline void ccurl_multi_set_socket_callback(CURLM *multi, curl_socket_callback callback, void *context) {
     curl_multi_setopt(multi, CURLMOPT_SOCKETFUNCTION, callback);

@@ -1,7 +1,7 @@
 package import Basics
 import CCurl
 
-/// An HTTP/1.1 client that sends each request at most once, and never after its deadline.
+/// An HTTP/1.1 client that never sends a request after its deadline, nor twice unless the request allows it.
 ///
 /// It always verifies certificates, and ignores redirects, cookies, `.netrc` and proxies in the environment. Each
 /// client runs libcurl on its own thread, which is also the actor's executor.
@@ -30,14 +30,17 @@ package actor CurlClient {
     /// When to look at all transfers: no later than any `Transfer.nextCheck`.
     private var nextCheck: ContinuousClock.Instant?
     private var knownHosts: [String: KnownHost] = [:]
+    private var sessions = TLSSessions()
+    /// The servers whose last response took longer than its request's `resendsAfter`, or never came.
+    private var slowServers: Set<HostPort> = []
 
     /// Creates a client that allows up to `limit` concurrent requests and rejects the rest.
     ///
     /// It never has more than `limit` connections, including idle ones. A connection uses one file descriptor, or two
     /// while libcurl tries IPv6 and IPv4 at once, or while it is stalled.
     ///
-    /// A keep-alive connection can drop silently, leaving the outcome of the next request unknown. Don't set
-    /// `usesKeepAlive` if you cannot afford to lose a response.
+    /// A keep-alive connection can drop silently, leaving the outcome of the next request unknown. If you cannot
+    /// afford to lose a response, give the request a connection of its own, or set its `resendsAfter`.
     package init(limit: Int = 1024, usesKeepAlive: Bool = false, hostNames: HostNames = .shared) {
         self.hostNames = hostNames
         self.maxInFlight = limit
@@ -72,8 +75,46 @@ package actor CurlClient {
         _ request: CurlRequest,
         before deadline: ContinuousClock.Instant
     ) async throws(CurlError) -> CurlResponse {
+        if let limit = request.resendsAfter {
+            return try await send(request, resendingAfter: limit, before: deadline)
+        }
         let stream = try await open(request, before: deadline)
         return try await stream.readAll(limit: request.responseLimit)
+    }
+
+    /// A slow server looks just like a dead connection, and would get every request twice. So its requests use new
+    /// connections, which need no resending, until one of them gets a quick response.
+    private func send(
+        _ request: CurlRequest,
+        resendingAfter limit: Duration,
+        before deadline: ContinuousClock.Instant
+    ) async throws(CurlError) -> CurlResponse {
+        let server = request.url.address
+        var request = request
+        if slowServers.contains(server) {
+            request.sharesConnection = false
+        }
+
+        let stream = try await open(request, before: deadline)
+        let sentAt = ContinuousClock.now
+        let isReused = stream.transfer.isConnectionReused
+        do {
+            let response = try await stream.readAll(limit: request.responseLimit)
+            if .now - sentAt < limit {
+                slowServers.remove(server)
+            } else {
+                slowServers.insert(server)
+            }
+            return response
+        } catch {
+            guard error.cause == .deadline || error.cause == .response else { throw error }
+            slowServers.insert(server)
+            guard isReused, .now < deadline else { throw error }
+        }
+
+        // The other idle connections may have died together with this one.
+        request.sharesConnection = false
+        return try await send(request, resendingAfter: limit, before: deadline)
     }
 
     /// Combines `open` with the first `read`, which saves a hop to libcurl's thread and one back.
@@ -83,7 +124,7 @@ package actor CurlClient {
         _ request: CurlRequest,
         before deadline: ContinuousClock.Instant,
         readingAtLeast count: Int
-    ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
+    ) async throws(CurlError) -> (response: CurlResponse, rest: CurlStream) {
         let stream = try await open(request, before: deadline)
         return (try await stream.read(atLeast: count), stream)
     }
@@ -102,8 +143,12 @@ package actor CurlClient {
             throw CurlError(.busy, "\(maxInFlight) requests are already in flight")
         }
 
+        if sessions.hasExpired {
+            sessions = TLSSessions()
+        }
+
         let transfer = try Transfer(request, deadline: deadline, on: thread)
-        try transfer.start(addresses: addresses, keepsConnection: usesKeepAlive)
+        try transfer.start(addresses: addresses, keepsConnection: usesKeepAlive, sessions: sessions)
         inFlight[transfer.id] = transfer
         await wait(for: .sendingStarted, on: transfer)
 

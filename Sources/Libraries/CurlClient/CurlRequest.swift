@@ -43,6 +43,12 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var endsAtEarlyJSON = false
     /// Whether the request may use a connection that earlier or later requests use too.
     package var sharesConnection = true
+    /// Lets `CurlClient.send` repeat the request on a new connection, if a reused one closes or is silent for this long.
+    ///
+    /// Set it only if the server may safely get the request twice.
+    package var resendsAfter: Duration?
+    /// Whether a new connection may resume a recent TLS session, and so skip the exchange of certificates.
+    package var resumesSession = true
     /// Whether the kernel must stop retransmitting the request at its deadline, even if this process dies or freezes.
     ///
     /// Otherwise a request that has timed out can still arrive seconds later, when a broken link returns. If set, the

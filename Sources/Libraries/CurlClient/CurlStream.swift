@@ -11,8 +11,8 @@ package final class CurlStream: Sendable {
     /// This is also a good chunk size for writes.
     package static let chunkSize = 64 << 10
 
+    let transfer: Transfer
     private let client: CurlClient
-    private let transfer: Transfer
     private let isFullyRead = Atomic(false)
 
     init(client: CurlClient, transfer: Transfer) {

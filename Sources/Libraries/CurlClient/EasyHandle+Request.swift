@@ -9,7 +9,7 @@ extension EasyHandle {
     /// A transfer that is in progress is not interrupted.
     private static let maxLifetimeSeconds = 60
     private static let systemCACacheSeconds = 300
-    /// Short enough that a renewed CA file takes effect within a minute.
+    /// Short enough that a renewed CA file takes effect within a minute, even after a resumed session.
     private static let customCACacheSeconds = 30
     /// Longer timeouts are capped at this, so that they fit into libcurl's millisecond count.
     private static let maxTimeout = Duration.seconds(86_400)
@@ -25,7 +25,8 @@ extension EasyHandle {
     ) throws(CurlError) {
         try setTimeouts(total: min(timeout, Self.maxTimeout), connect: request.connectTimeout)
         let sharesConnection = request.sharesConnection && !request.isLargeUpload && !request.limitsRetransmissions
-        try setConnection(for: request, keepsConnection: keepsConnection && sharesConnection)
+        let keepsConnection = keepsConnection && sharesConnection
+        try setConnection(for: request, keepsConnection: keepsConnection)
         try setAddresses(addresses, of: request.firstHop)
         try setTLS(caFile: request.caFile, keepsConnection: keepsConnection)
         try setRequestLine(of: request)
@@ -78,7 +79,7 @@ extension EasyHandle {
         try clear(CURLOPT_CAPATH)
 
         // The system's file is too large to parse for each connection. Without keep-alive, a custom file is reread
-        // every time, so that a change to it takes effect immediately.
+        // every time, so that a new CA is trusted immediately.
         if caFile == nil {
             try set(CURLOPT_CA_CACHE_TIMEOUT, to: Self.systemCACacheSeconds)
         } else {

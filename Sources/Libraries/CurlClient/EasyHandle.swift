@@ -16,6 +16,7 @@ import Glibc
     let pointer: UnsafeMutableRawPointer
     private let errorBuffer = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
     private var lists: [UnsafeMutablePointer<curl_slist>] = unsafe []
+    private var sessions: TLSSessions?
 
     init() throws(CurlError) {
         guard let pointer = unsafe curl_easy_init() else { throw CurlError.outOfMemory }
@@ -67,9 +68,23 @@ import Glibc
         try check(unsafe ccurl_set_pointer(pointer, option, list))
     }
 
-    /// Clears a string option's default value.
+    /// Clears an option that takes a string or a pointer.
     func clear(_ option: CURLoption) throws(CurlError) {
         try check(unsafe ccurl_set_pointer(pointer, option, nil))
+    }
+
+    /// Lets the request resume one of these sessions, and add its own.
+    ///
+    /// Call `stopSharing` on the same thread, because the handle may be freed on any other.
+    func share(_ sessions: TLSSessions) throws(CurlError) {
+        try check(unsafe ccurl_set_pointer(pointer, CURLOPT_SHARE, sessions.pointer))
+        self.sessions = sessions
+    }
+
+    func stopSharing() {
+        guard sessions != nil else { return }
+        try? clear(CURLOPT_SHARE)
+        sessions = nil
     }
 
     /// Throws if libcurl has rejected an option.

@@ -106,11 +106,17 @@ final class Transfer: @unchecked Sendable {
     /// When the idle timeout expires unless there is progress, or nil while we are not waiting for the server.
     private var idleDeadline: ContinuousClock.Instant? {
         let isWaitingForServer = wasSent && !isPaused && !hasEnded
-        guard isWaitingForServer, let timeout = request.idleTimeout else { return nil }
-        return lastProgress + timeout
+        guard isWaitingForServer, let idleTimeout else { return nil }
+        return lastProgress + idleTimeout
     }
 
-    private var isConnectionNew: Bool { !openedSockets.isEmpty }
+    private var idleTimeout: Duration? {
+        guard isConnectionReused, let limit = request.resendsAfter else { return request.idleTimeout }
+        return limit
+    }
+
+    /// Valid once sending has started.
+    var isConnectionReused: Bool { openedSockets.isEmpty }
     private var isBufferFull: Bool { response.body.count >= bufferLimit }
     private var isSending: Bool { expectsMoreBody || !unsent.isEmpty }
 
@@ -124,12 +130,15 @@ final class Transfer: @unchecked Sendable {
     /// Hands the request to libcurl.
     ///
     /// The caller must keep the transfer alive until it has ended.
-    func start(addresses: [String], keepsConnection: Bool) throws(CurlError) {
+    func start(addresses: [String], keepsConnection: Bool, sessions: TLSSessions) throws(CurlError) {
         let timeout = deadline - .now
         guard timeout > .zero else { throw CurlError.timedOutBeforeSending }
 
         try handle.configure(for: request, timeout: timeout, addresses: addresses, keepsConnection: keepsConnection)
         try setCallbacks()
+        if request.url.isTLS, request.resumesSession {
+            try handle.share(sessions)
+        }
         try thread.add(handle)
         thread.markChanged(id)
     }
@@ -211,8 +220,8 @@ final class Transfer: @unchecked Sendable {
             end(with: error)
         }
 
-        if let idleDeadline, let timeout = request.idleTimeout, now >= idleDeadline {
-            end(with: CurlError(.deadline, "no data for \(timeout.text)"))
+        if let idleDeadline, let idleTimeout, now >= idleDeadline {
+            end(with: CurlError(.deadline, "no data for \(idleTimeout.text)"))
         }
 
         if let patience = request.patience, !hasEnded {
@@ -286,6 +295,7 @@ final class Transfer: @unchecked Sendable {
             ccurl_reset_on_close(socket)
         }
         thread.remove(handle)
+        handle.stopSharing()
         hasEnded = true
 
         response.isComplete = failure == nil
@@ -380,8 +390,8 @@ extension Transfer {
             error = CurlError.gaveUpConnecting
         } else if !allows(address) {
             // Another request opened this connection under other rules. A new one may reach an allowed address.
-            error = isConnectionNew ? CurlError.blocked(address) : CurlError.staleConnection
-        } else if !isConnectionNew, thread.hasPeerClosed(localPort: port) {
+            error = isConnectionReused ? CurlError.staleConnection : CurlError.blocked(address)
+        } else if isConnectionReused, thread.hasPeerClosed(localPort: port) {
             // libcurl 7.88 mistakes a connection with an unread TLS close alert for a live one.
             error = CurlError.staleConnection
         } else {

@@ -6,9 +6,29 @@ package import KeeperCore
 
 /// A client for WeChat's and WeCom's token and ticket endpoints.
 ///
-/// Each call is sent at most once, on a new connection, from a thread that no other traffic uses. No error contains a
-/// secret. The core decides when to retry.
+/// Calls are sent from a thread that no other traffic uses, and no error contains a secret. The core decides when to
+/// retry a call that has failed.
 package struct WeChatAPI: Sendable {
+    /// The connection that a call needs.
+    private enum Connection {
+        /// A keep-alive one, for the frequent calls. If it turns out to be dead, WeChat may get the call twice.
+        case shared
+        /// A new one, so that WeChat gets the call at most once. Tickets and WeCom's tokens have small quotas.
+        case new
+        /// A new one, on which the kernel stops retransmitting at the deadline.
+        case forRotation
+        /// A new one with a full handshake, which shows that this node's link, address and CAs work now.
+        case forTest
+
+        init(for kind: CallKind) {
+            if kind.rotates {
+                self = .forRotation
+            } else {
+                self = kind == .stable ? .shared : .new
+            }
+        }
+    }
+
     /// The longest token or ticket that is accepted.
     ///
     /// WeChat documents 512 bytes, but may make them longer.
@@ -17,11 +37,15 @@ package struct WeChatAPI: Sendable {
     private static let maxResponseBytes = 256 << 10
     /// WeChat documents two hours, and may raise that.
     private static let validLifetimeSeconds = 1...(30 * 86_400)
+    /// A silent keep-alive connection is given up after this fraction (1/n) of the timeout, which is 0.5 s by default.
+    ///
+    /// That leaves time for a new connection, and then for a fallback domain.
+    private static let resendDivisor = 6
 
     package let clock = WeChatClock()
     package let lastFetch = LastFetch()
     private let route: WeChatRoute
-    private let client = CurlClient(limit: 256)
+    private let client = CurlClient(limit: 256, usesKeepAlive: true)
 
     package init(_ route: WeChatRoute) {
         self.route = route
@@ -38,8 +62,17 @@ package struct WeChatAPI: Sendable {
     /// - WeCom's tokens: https://developer.work.weixin.qq.com/document/path/91039
     /// - WeCom's tickets: https://developer.work.weixin.qq.com/document/path/96909
     package func fetch(_ app: App, _ kind: CallKind, before deadline: ContinuousClock.Instant) async -> CallOutcome {
+        await fetch(app, kind, on: Connection(for: kind), before: deadline)
+    }
+
+    private func fetch(
+        _ app: App,
+        _ kind: CallKind,
+        on connection: Connection,
+        before deadline: ContinuousClock.Instant
+    ) async -> CallOutcome {
         do {
-            let response = try await send(for: app, before: deadline, rotates: kind.rotates) { server in
+            let response = try await send(for: app, on: connection, before: deadline) { server in
                 Self.request(for: kind, of: app, at: server)
             }
             let outcome = Self.outcome(of: kind, for: app, in: response)
@@ -59,7 +92,7 @@ package struct WeChatAPI: Sendable {
     package func verifySecret(of app: App, before deadline: ContinuousClock.Instant) async -> SecretVerdict {
         guard app.hasToken else { return await verifyLoginSecret(of: app, before: deadline) }
 
-        switch await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline) {
+        switch await fetch(app, app.tokenType == .wecom ? .wecom : .stable, on: .forTest, before: deadline) {
         case .issued(let token, _):
             return .accepted(token)
         case .rejected(let rejection):
@@ -76,7 +109,8 @@ package struct WeChatAPI: Sendable {
     package func verifyAccess(to app: App, timeout: Duration) async -> SecretVerdict {
         let verdict = await verifySecret(of: app, before: .now + timeout)
         guard case .accepted(let token) = verdict, app.tokenType == .wecom else { return verdict }
-        guard case .inconclusive(let failure) = await probe(app, token, before: .now + timeout) else { return verdict }
+        let outcome = await checkAddress(for: app, token, before: .now + timeout)
+        guard case .inconclusive(let failure) = outcome else { return verdict }
         return .inconclusive(failure)
     }
 
@@ -93,7 +127,7 @@ package struct WeChatAPI: Sendable {
             "appid": app.id.rawValue, "secret": secret.reveal(), codeName: "test", "grant_type": "authorization_code",
         ]
         do {
-            let response = try await send(for: app, before: deadline) { Self.get(path, query, at: $0) }
+            let response = try await send(for: app, on: .forTest, before: deadline) { Self.get(path, query, at: $0) }
             guard let reply = WeChatReply(response) else { return .inconclusive(Self.unexpected(response)) }
             let rejection = reply.rejection(for: app, token: nil)
             if rejection.reaction == .stop { return .rejected(rejection.failure) }
@@ -107,9 +141,27 @@ package struct WeChatAPI: Sendable {
     ///
     /// That call has no side effects.
     package func probe(_ app: App, _ token: Token, before deadline: ContinuousClock.Instant) async -> ProbeOutcome {
+        await probe(app, token, on: .shared, before: deadline)
+    }
+
+    /// Like `probe`, but connects afresh, to find out whether WeChat accepts the address that this node has now.
+    package func checkAddress(
+        for app: App,
+        _ token: Token,
+        before deadline: ContinuousClock.Instant
+    ) async -> ProbeOutcome {
+        await probe(app, token, on: .forTest, before: deadline)
+    }
+
+    private func probe(
+        _ app: App,
+        _ token: Token,
+        on connection: Connection,
+        before deadline: ContinuousClock.Instant
+    ) async -> ProbeOutcome {
         let response: CurlResponse
         do {
-            response = try await send(for: app, before: deadline) { server in
+            response = try await send(for: app, on: connection, before: deadline) { server in
                 Self.get("/cgi-bin/get_api_domain_ip", ["access_token": token.secret], at: server)
             }
         } catch {
@@ -137,7 +189,7 @@ package struct WeChatAPI: Sendable {
         _ token: Token,
         before deadline: ContinuousClock.Instant
     ) async -> QuotaOutcome {
-        let response = try? await send(for: app, before: deadline, accepts4xx: true) { server in
+        let response = try? await send(for: app, on: .new, before: deadline, accepts4xx: true) { server in
             CurlRequest(
                 server.appending(path: "/cgi-bin/openapi/quota/get", query: [("access_token", token.secret)]),
                 method: "POST",
@@ -167,7 +219,9 @@ package struct WeChatAPI: Sendable {
     private func checkServer(of app: App?, before deadline: ContinuousClock.Instant) async -> FetchFailure? {
         guard let app else { return nil }
         do {
-            _ = try await send(for: app, before: deadline, accepts4xx: true) { Self.get("/", [:], at: $0) }
+            _ = try await send(for: app, on: .forTest, before: deadline, accepts4xx: true) {
+                Self.get("/", [:], at: $0)
+            }
             return nil
         } catch {
             if error.contact == .reached { return nil }
@@ -194,28 +248,42 @@ package struct WeChatAPI: Sendable {
 
     private func send(
         for app: App,
+        on connection: Connection,
         before deadline: ContinuousClock.Instant,
-        rotates: Bool = false,
         accepts4xx: Bool = false,
         _ makeRequest: (HTTPURL) -> CurlRequest
     ) async throws(CurlError) -> CurlResponse {
         let destination = WeChatRoute.Destination(of: app)
         let result = try await route.call(to: destination, before: deadline, accepts4xx: accepts4xx) { server in
             var request = makeRequest(server)
-            request.limitsRetransmissions = rotates
-            // A rotating call that is sent at the last moment would replace the token, and then lose the new one.
-            let timeLeft = (deadline - .now).atLeastZero
-            request.connectTimeout = rotates ? WeChatRoute.connectShare(of: timeLeft) : timeLeft
+            request.responseLimit = Self.maxResponseBytes
+            Self.prepare(&request, for: connection, timeLeft: (deadline - .now).atLeastZero)
             return request
         } send: { request throws(CurlError) in
-            let stream = try await client.open(request, before: deadline)
-            return (try await stream.readAll(limit: Self.maxResponseBytes), stream)
+            (response: try await client.send(request, before: deadline), rest: ())
         }
         // An app's own server, or a proxy's error page, may have any time.
         if app.baseURL == nil, result.response.status == 200 {
             clock.set(from: result.response)
         }
         return result.response
+    }
+
+    private static func prepare(_ request: inout CurlRequest, for connection: Connection, timeLeft: Duration) {
+        request.sharesConnection = connection == .shared
+        request.connectTimeout = timeLeft
+        switch connection {
+        case .shared:
+            request.resendsAfter = timeLeft / resendDivisor
+        case .new:
+            break
+        case .forRotation:
+            request.limitsRetransmissions = true
+            // A rotating call that is sent at the last moment would replace the token, and then lose the new one.
+            request.connectTimeout = WeChatRoute.connectShare(of: timeLeft)
+        case .forTest:
+            request.resumesSession = false
+        }
     }
 
     private static func request(for kind: CallKind, of app: App, at server: HTTPURL) -> CurlRequest {

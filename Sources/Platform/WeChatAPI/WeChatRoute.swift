@@ -74,19 +74,19 @@ package final class WeChatRoute: Sendable {
 
     /// Sends one request, which `make` builds from a base URL and `send` transmits.
     ///
-    /// The request reaches WeChat at most once, because the next domain is tried only if no byte has been sent. If a
+    /// This never repeats a request, because the next domain is tried only if `send` says that nothing was sent. If a
     /// domain does not respond or returns an error page, later calls start with the next one. Set `accepts4xx` if the
     /// request itself may be wrong, as a caller's may. A status below 500 then does not count against the domain.
     ///
     /// Connecting is limited by the request's `connectTimeout`, and by `connectShare` while another domain remains. A
     /// request with `patience` keeps returning to the domains that did not respond, each time on a new connection.
-    package func call(
+    package func call<Rest>(
         to destination: Destination,
         before deadline: ContinuousClock.Instant,
         accepts4xx: Bool = false,
         make: (HTTPURL) -> CurlRequest,
-        send: (CurlRequest) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream)
-    ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
+        send: (CurlRequest) async throws(CurlError) -> (response: CurlResponse, rest: Rest)
+    ) async throws(CurlError) -> (response: CurlResponse, rest: Rest) {
         var untried = try servers(of: destination)
         while true {
             let server = untried.removeFirst()
@@ -98,12 +98,12 @@ package final class WeChatRoute: Sendable {
 
             let start = ContinuousClock.now
             do {
-                let (response, stream) = try await send(request)
+                let (response, rest) = try await send(request)
                 let isErrorPage = accepts4xx ? response.status >= 500 : response.status != 200
                 if isErrorPage {
                     avoid(server)
                 }
-                return (response, stream)
+                return (response, rest)
             } catch {
                 let isServerAtFault = error.contact == .failed
                 // The login is the same for every domain, and the proxy may have consumed part of an upload.

@@ -21,7 +21,7 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
     // MARK: Fetching
 
     @Test(arguments: [CallKind.classic, .stable, .stableForced, .wecom])
-    func `every kind of token and ticket is fetched, each on a new connection`(kind: CallKind) async throws {
+    func `every kind of token and ticket is fetched`(kind: CallKind) async throws {
         let app = kind == .wecom ? weComApp : shop
         let ticketTypes: [TicketType] = kind == .wecom ? [.jsapi, .agent] : [.jsapi, .card]
 
@@ -38,7 +38,6 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
                 let ticket = try #require(wechat.ticket(of: app.id.rawValue, type: type))
                 #expect(outcome == .issued(token: Token(ticket), lifetime: .seconds(7200)))
             }
-            #expect(wechat.connections == wechat.calls.count)
         }
     }
 
@@ -114,6 +113,49 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
             call.cancel()
 
             #expect(await call.value == .unknown)
+        }
+    }
+
+    // MARK: Connections
+
+    @Test func `stable tokens and probes share a connection`() async throws {
+        try await withWarmAPI { api, wechat in
+            _ = await api.fetch(shop, .stable, before: distantDeadline)
+            _ = await api.probe(shop, Token("token"), before: distantDeadline)
+
+            #expect(wechat.connections == 1)
+        }
+    }
+
+    @Test(arguments: [CallKind.classic, .stableForced, .secretTest, .wecom, .ticket(.jsapi, with: Token("token"))])
+    func `any other fetch has a connection of its own`(kind: CallKind) async throws {
+        try await withWarmAPI { api, wechat in
+            for _ in 1...2 {
+                _ = await api.fetch(kind == .wecom ? weComApp : shop, kind, before: distantDeadline)
+            }
+
+            #expect(wechat.connections == 3)
+        }
+    }
+
+    @Test func `the tests of the link, the address and the secret connect afresh`() async throws {
+        try await withWarmAPI { api, wechat in
+            _ = await api.checkConnectivity(for: [shop], before: distantDeadline)
+            _ = await api.checkAddress(for: shop, Token("token"), before: distantDeadline)
+            _ = await api.verifySecret(of: shop, before: distantDeadline)
+
+            #expect(wechat.connections == 4)
+        }
+    }
+
+    @Test(arguments: [SimulatedFault.Kind.hang, .resetBefore])
+    func `a dead keep-alive connection does not fail a renewal`(fault: SimulatedFault.Kind) async throws {
+        try await withWarmAPI { api, wechat in
+            wechat.arm(SimulatedFault(fault, times: 1))
+
+            let outcome = await api.fetch(shop, .stable, before: .now + .seconds(12))
+
+            guard case .issued = outcome else { throw LabError("expected a token, got \(outcome)") }
         }
     }
 
@@ -253,6 +295,15 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
             caFile: caFile
         )
         return WeChatAPI(route)
+    }
+
+    /// Runs `body` with a client that has one idle connection.
+    private func withWarmAPI(_ body: (WeChatAPI, SimulatorServer) async throws -> Void) async throws {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            let api = try makeAPI(wechat.url)
+            _ = await api.fetch(shop, .stable, before: distantDeadline)
+            try await body(api, wechat)
+        }
     }
 
     private func rotate(withCertificateFor name: String, isTrusted: Bool) async throws -> Rotation {

@@ -25,7 +25,7 @@ struct ActionPerformer: Sendable {
         case .call(let call):
             .callCompleted(call.credentialID, await fetch(call))
         case .probe(let probe):
-            .probeCompleted(probe.credentialID, await check(probe))
+            .probeCompleted(probe.credentialID, await check(probe, with: weChat.probe))
         case .askForQuota(let probe):
             .quotaRequestEnded(probe.credentialID, await quota(asking: probe))
         case .forward(let forward):
@@ -35,7 +35,7 @@ struct ActionPerformer: Sendable {
         case .checkWeChat:
             .weChatChecked(await checkWeChat())
         case .checkAddress(let probe):
-            .addressChecked(probe.credentialID.app, await check(probe))
+            .addressChecked(probe.credentialID.app, await check(probe, with: weChat.checkAddress))
         case .respond, .note, .publish, .publishAll, .unpublish:
             preconditionFailure("this action needs no I/O")
         }
@@ -69,11 +69,14 @@ struct ActionPerformer: Sendable {
         return await weChat.fetch(app, call.kind, before: clock.deadline(at: call.deadline))
     }
 
-    private func check(_ probe: Action.Probe) async -> ProbeOutcome {
+    private func check(
+        _ probe: Action.Probe,
+        with call: (App, Token, _ deadline: ContinuousClock.Instant) async -> ProbeOutcome
+    ) async -> ProbeOutcome {
         guard let app = app(probe.credentialID.app, expectingAccount: probe.account) else {
             return .inconclusive(FetchFailure(.appRemoved))
         }
-        let outcome = await weChat.probe(app, probe.token, before: clock.deadline(at: probe.deadline))
+        let outcome = await call(app, probe.token, clock.deadline(at: probe.deadline))
         alarms.recordCheck(outcome, of: app.id)
         return outcome
     }

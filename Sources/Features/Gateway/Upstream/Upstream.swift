@@ -107,7 +107,7 @@ final class Upstream: Sendable {
         _ upload: Upload,
         startingWith body: [UInt8],
         token: Token?
-    ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
+    ) async throws(CurlError) -> (response: CurlResponse, rest: CurlStream) {
         let deadline = ContinuousClock.now + timeout + Self.maxTransferTime
         let patience = patience(of: call.requester, isStreaming: upload.remainder != .nothing)
         return try await route.call(to: call.destination, before: deadline, accepts4xx: true) { server in
