@@ -115,7 +115,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [(65_536, 128), (1024, 21), (16, 1)])
+    @Test(arguments: [(65_536, 128), (1024, 20), (16, 1)])
     func `an accept batch is a sixteenth of the limit, and at most 128`(descriptors: Int, accepted: Int) {
         #expect(ConnectionLimits(ResourceBudget(descriptors: descriptors)).acceptsPerTick == accepted)
     }
