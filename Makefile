@@ -30,7 +30,7 @@ fuzz: ## Fuzz each parser of outside input for a minute
 	deploy/dev/fuzz.sh
 
 bench: ## Measure speed, takeovers, backlogs, writes and memory; needs a quiet machine
-	deploy/dev/install.sh wrk valgrind nginx libnginx-mod-http-echo python3-cryptography
+	deploy/dev/install.sh wrk valgrind openssl nginx libnginx-mod-http-echo python3-cryptography
 	deploy/dev/benchmark/run.py $(OPTIONS)
 
 package: ## Build a .deb and a .tar.gz in .build/packages

@@ -2,6 +2,7 @@
 
 import re
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 import speed
@@ -11,7 +12,8 @@ from servers import Sandbox, make_app
 ROWS = [
     ("read, keep-alive", speed.READ),
     ("read, new connection", speed.READ_AND_CLOSE),
-    ("gateway call", speed.CALL),
+    ("call, keep-alive", speed.CALL),
+    ("call, new connection", replace(speed.CALL, header="Connection: close")),
 ]
 
 

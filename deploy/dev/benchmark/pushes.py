@@ -12,6 +12,7 @@ from statistics import median
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 import batch
+import tls
 from report import Row, Table
 from servers import APPID, Failure, Sandbox, make_app
 
@@ -51,10 +52,12 @@ def measure(programs, seconds):
 
 
 def time_lone_pushes(program: str) -> float:
-    """Returns the median time in milliseconds from sending a push to the subscriber's next connection."""
-    with Sandbox() as sandbox, socket.create_server(("127.0.0.1", 0)) as subscriber:
+    """Returns the median time in milliseconds from sending a push to the end of the subscriber's next handshake."""
+    with Sandbox() as sandbox:
+        listener = socket.create_server(("127.0.0.1", 0))
+        subscriber = sandbox.enter_context(sandbox.identity.server_context().wrap_socket(listener, server_side=True))
         subscriber.settimeout(batch.TIMEOUT_SECONDS)
-        url = f"http://127.0.0.1:{subscriber.getsockname()[1]}"
+        url = tls.url(subscriber.getsockname()[1])
         apps = [make_app(callback=make_callback([{"id": "program", "url": url}]))]
         wechat = sandbox.start_wechat()
         cluster = sandbox.start_redis()
@@ -90,7 +93,7 @@ def start_node(sandbox, program):
     """Texts go to a subscriber that replies at once, and images to a pull subscriber that never polls."""
     bot = sandbox.start_nginx(f"return 200 '{make_reply()}';")
     subscribers = [
-        {"id": "bot", "url": bot.url, "replies": True, "types": ["text"]},
+        {"id": "bot", "url": tls.url(bot.port), "replies": True, "types": ["text"]},
         {"id": "absent", "client": "reader", "types": ["image"]},
     ]
     callback = make_callback(subscribers)

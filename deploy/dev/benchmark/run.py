@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Measures wxkeeper's CPU, instructions, latency, takeovers, pushes, backlogs, writes, scale and memory.
+"""Measures wxkeeper's CPU, instructions, latency, takeovers, idle cost, pushes, backlogs, writes, scale and memory.
 
 It exits with 1 on a wrong response. See docs/internals/performance.md.
 """
@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 import chart
+import idle
 import instructions
 import memory
 import pushes
@@ -29,7 +30,7 @@ from servers import Failure
 REPOSITORY = Path(__file__).resolve().parents[3]
 PAGE = REPOSITORY / "docs/internals/performance.md"
 OUTPUT = REPOSITORY / ".build/benchmark"
-PARTS = ["cpu", "instructions", "latency", "takeovers", "pushes", "waiting", "writes", "scale", "memory"]
+PARTS = ["cpu", "instructions", "latency", "takeovers", "idle", "pushes", "waiting", "writes", "scale", "memory"]
 
 
 def main():
@@ -109,6 +110,8 @@ def measure(part, programs, options):
             return speed.measure_latency(programs, options.seconds)
         case "takeovers":
             return takeovers.measure(programs, options.lab)
+        case "idle":
+            return idle.measure(programs)
         case "pushes":
             return pushes.measure(programs, options.seconds)
         case "waiting":

@@ -11,6 +11,8 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
+import tls
+
 APPID = "wx0123456789abcdef"
 READER_KEY = secrets.token_hex(24)
 CALLER_KEY = secrets.token_hex(24)
@@ -19,6 +21,7 @@ ADMIN_KEY = secrets.token_hex(24)
 TOKEN_PREFIX = secrets.token_hex(52)
 CALL_RESPONSE = '{"errcode":0,"errmsg":"ok"}'
 START_TIMEOUT_SECONDS = 300
+NO_LOG = "access_log off;"
 
 NGINX = """
 load_module /usr/lib/nginx/modules/ngx_http_echo_module.so;
@@ -32,12 +35,11 @@ http {
     fastcgi_temp_path temp;
     uwsgi_temp_path temp;
     scgi_temp_path temp;
-    access_log off;
     keepalive_requests 1000000000;
     default_type application/json;
     %(settings)s
     server {
-        listen 127.0.0.1:%(port)s backlog=4096;
+        listen 127.0.0.1:%(port)s %(protocol)s backlog=4096;
         %(locations)s
     }
 }
@@ -46,7 +48,7 @@ http {
 # Like WeChat's, an app's stable token stays the same, and its lifetime counts down. Otherwise a node would store a new
 # token after every check. nginx cannot subtract, so it gets a table with the lifetime for each second.
 WECHAT_SETTINGS = """
-split_clients $request_id $delay { 20%% 0.05; 20%% 0.073; 20%% 0.101; 20%% 0.127; * 0.15; }
+split_clients $request_id $delay { 20%% 0.041; 20%% 0.059; 20%% 0.08; 20%% 0.101; * 0.119; }
 map_hash_max_size 65536;
 map_hash_bucket_size 128;
 map $request_body $app_digits { ~wx([0-9a-f]+) $1; }
@@ -114,6 +116,7 @@ class Sandbox(contextlib.ExitStack):
         super().__init__()
         # /tmp may be in memory, where syncing a push would cost nothing.
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(dir="/var/tmp")))
+        self.identity = tls.Identity(self.folder)
 
     def start_node(self, program, wechat, apps, cluster=None, cpu=None, under=(), **options):
         """Returns once the node has a token for each app. `under` is a command that runs it, such as valgrind."""
@@ -126,7 +129,7 @@ class Sandbox(contextlib.ExitStack):
         port = free_port()
         configuration = {
             "node": {"id": f"node-{port}", "listen": f"127.0.0.1:{port}", "state": f"state-{port}"},
-            "wechat": {"base-url": wechat.url, "wecom-url": wechat.url},
+            "wechat": {"base-url": tls.url(wechat.port), "wecom-url": tls.url(wechat.port)},
             "apps": apps,
             "clients": [
                 {"id": "reader", "key": {"value": READER_KEY}, "apps": "all", "can": ["read", "listen"]},
@@ -144,7 +147,8 @@ class Sandbox(contextlib.ExitStack):
         return file
 
     def serve(self, program, file, app_count, cpu=None, under=()):
-        node = self._start([*under, program, "serve", "--config", file], int(file.stem), cpu)
+        command = self.identity.trusted_by([*under, program, "serve", "--config", file])
+        node = self._start(command, int(file.stem), cpu)
         node.wait_until(lambda: f'"healthy":{app_count}' in node.get("/health"))
         return node
 
@@ -154,16 +158,18 @@ class Sandbox(contextlib.ExitStack):
         self._start(["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", ""], port)
         return {"redis": f"redis://127.0.0.1:{port}", "secret": {"value": secrets.token_hex(32)}}
 
-    def start_wechat(self, cpu=None):
+    def start_wechat(self, cpu=None, settings=NO_LOG):
         """nginx plays WeChat, because the lab's simulator would be the bottleneck."""
         now = int(time.time())
         lifetimes = " ".join(f"{now + age} {7200 - age};" for age in range(7200))
-        return self.start_nginx(WECHAT_LOCATIONS, WECHAT_SETTINGS % lifetimes, cpu)
+        return self.start_nginx(WECHAT_LOCATIONS, WECHAT_SETTINGS % lifetimes + settings, cpu)
 
-    def start_nginx(self, locations, settings="", cpu=None, port=None):
+    def start_nginx(self, locations, settings=NO_LOG, cpu=None, port=None, has_tls=True):
         port = port or free_port()
         file = self.folder / f"{port}.conf"
-        file.write_text(NGINX % {"port": port, "settings": settings, "locations": locations})
+        protocol = "ssl" if has_tls else ""
+        settings += self.identity.nginx_settings()
+        file.write_text(NGINX % {"port": port, "protocol": protocol, "settings": settings, "locations": locations})
         return self._start(["nginx", "-p", self.folder, "-c", file, "-e", "stderr"], port, cpu)
 
     def _start(self, command, port, cpu=None):

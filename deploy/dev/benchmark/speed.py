@@ -15,11 +15,15 @@ LOAD_CPU = max(os.sched_getaffinity(0))
 SCRIPT = Path(__file__).with_name("load.lua")
 
 # nginx does the least that any server could do in our place.
-REFERENCE_UPSTREAM = "upstream wechat { server 127.0.0.1:%d; keepalive 256; keepalive_requests 1000000000; }"
+REFERENCE_UPSTREAM = """
+access_log off;
+proxy_ssl_protocols TLSv1.3;
+upstream wechat { server 127.0.0.1:%d; keepalive 256; keepalive_requests 1000000000; }
+"""
 REFERENCE_LOCATIONS = """
 location = /token { return 200 '{"appid":"%(appid)s","access_token":"%(token)s","expires_in":7200}'; }
 location = /cgi-bin/token { return 200 '{"access_token":"%(token)s","expires_in":7200}'; }
-location / { proxy_pass http://wechat; proxy_http_version 1.1; proxy_set_header Connection ""; }
+location / { proxy_pass https://wechat; proxy_http_version 1.1; proxy_set_header Connection ""; }
 """ % {"appid": APPID, "token": TOKEN_PREFIX + "0" * 32}
 
 
@@ -32,6 +36,7 @@ class Load:
     header: str = ""
     body: str = ""
     connections: int = 32
+    server_cpu: int | None = SERVER_CPU
 
 
 LOGIN = f"/cgi-bin/token?grant_type=client_credential&appid={APPID}&secret="
@@ -41,13 +46,18 @@ MESSAGE = '{"touser":"o0123456789abcdefghijklmnopq","msgtype":"text","text":{"co
 READ = Load(f"/token?appid={APPID}", TOKEN_PREFIX, header=f"Authorization: Bearer {READER_KEY}")
 READ_AND_CLOSE = Load(LOGIN + READER_KEY, TOKEN_PREFIX, header="Connection: close")
 CALL = Load("/cgi-bin/message/custom/send" + QUERY, CALL_RESPONSE, body=MESSAGE)
-SLOW_CALL = Load("/cgi-bin/message/template/send" + QUERY, CALL_RESPONSE, body=MESSAGE, connections=192)
+SLOW_CALL = Load("/cgi-bin/message/template/send" + QUERY, CALL_RESPONSE, body=MESSAGE, connections=100)
+SLOW_CALL_AND_CLOSE = replace(SLOW_CALL, header="Connection: close")
 
 CPU_ROWS = [
     ("read, keep-alive", READ),
     ("read, new connection", READ_AND_CLOSE),
-    ("gateway call, instant upstream", CALL),
-    ("gateway call, slow upstream", SLOW_CALL),
+    ("read, keep-alive, all cores", replace(READ, server_cpu=None)),
+    ("read, new connection, all cores", replace(READ_AND_CLOSE, server_cpu=None)),
+    ("call, instant WeChat", CALL),
+    ("call, keep-alive", SLOW_CALL),
+    ("call, new connection", SLOW_CALL_AND_CLOSE),
+    ("call, new connection, 4 callers", replace(SLOW_CALL_AND_CLOSE, connections=4)),
 ]
 LATENCY_ROWS = [
     ("read, one at a time", replace(READ, connections=1)),
@@ -82,8 +92,13 @@ def take_turns(programs, load, seconds):
         wechat = sandbox.start_wechat(LOAD_CPU)
         servers = {}
         for name, program in programs.items():
-            servers[name] = sandbox.start_node(program, wechat, [make_app()], cpu=SERVER_CPU)
-        servers["nginx"] = sandbox.start_nginx(REFERENCE_LOCATIONS, REFERENCE_UPSTREAM % wechat.port, SERVER_CPU)
+            servers[name] = sandbox.start_node(program, wechat, [make_app()], cpu=load.server_cpu)
+        upstream = REFERENCE_UPSTREAM % wechat.port
+        servers["nginx"] = sandbox.start_nginx(REFERENCE_LOCATIONS, upstream, load.server_cpu, has_tls=False)
+
+        # The first turn opens the connections to WeChat.
+        for name, server in servers.items():
+            run_wrk(name, server, load)
 
         rounds = {name: [] for name in servers}
         for _ in range(seconds):

@@ -12,10 +12,10 @@ import batch
 import meters
 import pushes
 import speed
+import tls
 from report import Row, Table
 from servers import READER_KEY, Failure, Sandbox, Server, make_app, make_appid
 
-IDLE_APP_COUNTS = (30, 300)
 DOWN_COUNTS = (30, 300)
 EVENTS_PER_DOWN_SUBSCRIBER = 100
 UNPULLED_COUNTS = (800, 8000)
@@ -63,14 +63,11 @@ def measure_program(program: str) -> list[tuple[str, str, float]]:
         outages = [start_outage(sandbox, program, wechat, count) for count in DOWN_COUNTS]
         unpulled = {count: start_pull_queues(sandbox, program, wechat, [count]) for count in UNPULLED_COUNTS}
         resting = {count: start_pull_queues(sandbox, program, wechat, spread_over(count)) for count in QUEUE_COUNTS}
-        idle = {count: start_idle_apps(sandbox, program, wechat, count) for count in IDLE_APP_COUNTS}
 
-        others = [outage.node for outage in outages] + [*unpulled.values(), *idle.values()]
+        others = [outage.node for outage in outages] + list(unpulled.values())
         usage = rest(others + list(resting.values()))
 
         figures = []
-        for count, node in idle.items():
-            figures.append((f"no events: checking the tokens of {count} apps", "% of a core", usage[node].cpu_percent))
         for outage in outages:
             title = f"{outage.subscriber_count} subscribers are down, with {EVENTS_PER_DOWN_SUBSCRIBER} events each"
             figures.append((title, "% of a core", usage[outage.node].cpu_percent))
@@ -98,7 +95,7 @@ def measure_program(program: str) -> list[tuple[str, str, float]]:
 def start_outage(sandbox: Sandbox, program: str, wechat: Server, subscriber_count: int) -> Outage:
     placeholder = sandbox.enter_context(socket.socket())
     placeholder.bind(("127.0.0.1", 0))
-    url = f"http://127.0.0.1:{placeholder.getsockname()[1]}"
+    url = tls.url(placeholder.getsockname()[1])
 
     subscribers = [{"id": "down", "url": f"{url}/{number}"} for number in range(subscriber_count)]
     queues = [(subscriber, EVENTS_PER_DOWN_SUBSCRIBER) for subscriber in subscribers]
@@ -117,24 +114,16 @@ def spread_over(queue_count: int) -> list[int]:
 
 
 def start_backlogs(sandbox: Sandbox, program: str, wechat: Server, queues: list[tuple[dict[str, str], int]]) -> Server:
-    """Starts a node with one app for each subscriber, and pushes that many events to it.
-
-    The node does not check its tokens, which would hide the cost of the events.
-    """
+    """Starts a node with one app for each subscriber, and pushes that many events to it."""
     apps = []
     requests = []
     for number, (subscriber, event_count) in enumerate(queues):
         apps.append(make_app(make_appid(number), callback=pushes.make_callback([subscriber])))
         requests += pushes.make_pushes(event_count, "text", make_appid(number))
 
-    node = sandbox.start_node(program, wechat, apps, sandbox.start_redis(), checks_tokens=False)
+    node = sandbox.start_node(program, wechat, apps, sandbox.start_redis())
     batch.send(node, requests, "success")
     return node
-
-
-def start_idle_apps(sandbox: Sandbox, program: str, wechat: Server, app_count: int) -> Server:
-    apps = [make_app(make_appid(number)) for number in range(app_count)]
-    return sandbox.start_node(program, wechat, apps, sandbox.start_redis())
 
 
 def rest(nodes: list[Server]) -> dict[Server, Usage]:
@@ -181,7 +170,7 @@ def end_outages(sandbox: Sandbox, outages: list[Outage]) -> dict[int, float]:
         port = outage.placeholder.getsockname()[1]
         outage.placeholder.close()
         log = sandbox.folder / f"{port}.deliveries"
-        sandbox.start_nginx(RETURNED_SUBSCRIBER % log, "log_format deliveries $uri;", port=port)
+        sandbox.start_nginx(RETURNED_SUBSCRIBER % log, "access_log off; log_format deliveries $uri;", port=port)
         logs[outage.subscriber_count] = log
 
     seconds: dict[int, float] = {}
