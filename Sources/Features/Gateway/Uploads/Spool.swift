@@ -44,7 +44,7 @@ final class Spool: Sendable {
 
     /// Creates an empty file, or throws if that fails.
     func makeFile() async throws(Message) -> File {
-        try await onDisk { try File(in: self) }
+        try await onDisk { try File.create(in: self) }
     }
 
     private func reserve(_ byteCount: Int) throws(Message) {
@@ -70,8 +70,13 @@ extension Spool {
         private let descriptor: CInt
         private let reservedBytes = Atomic(0)
 
-        fileprivate init(in spool: Spool) throws {
-            descriptor = try Self.openUnlinkedFile(in: spool.folder)
+        /// Swift 6.3's optimizer crashes on an initializer that throws while it holds an `Atomic`.
+        fileprivate static func create(in spool: Spool) throws -> File {
+            File(descriptor: try openUnlinkedFile(in: spool.folder), in: spool)
+        }
+
+        private init(descriptor: CInt, in spool: Spool) {
+            self.descriptor = descriptor
             self.spool = spool
         }
 
