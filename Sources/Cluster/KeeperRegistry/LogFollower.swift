@@ -137,17 +137,34 @@ struct LogFollower: Sendable {
 
         // Compaction keeps only the first batch. Every node, including this one, sees the rest as lost and writes it
         // back.
-        let entries = needsCompaction ? registry.allEntries : urgentEntries(of: registry)
-        let turns = Dictionary(grouping: entries, by: TurnInLog.init)
-        let ordered = TurnInLog.allCases.flatMap { turns[$0, default: []] }
-        _ = try await log.append(Self.firstBatch(of: ordered), at: position, isReplacing: needsCompaction)
+        let batch = Self.firstBatch(of: entriesToWrite(from: registry, isReplacing: needsCompaction))
+        _ = try await log.append(batch, at: position, isReplacing: needsCompaction)
         return false
     }
 
-    /// The missing entries that decide what a client may do or see.
-    private func urgentEntries(of registry: Registry) -> [RegistryEntry] {
-        let starts = registry.tenureRecords.values.filter(missingAuditEntries.contains)
-        return missingFromLog.compactMap { registry.entries[$0] } + starts.compactMap { registry.trail[$0] }
+    /// Orders the entries so that a node that reads a partial log grants nothing by mistake.
+    ///
+    /// Definitions follow revocations, or they could bring a key back. Each also follows the audit record that began
+    /// its tenure, or it would show a name's new holder the data of the earlier one.
+    private func entriesToWrite(from registry: Registry, isReplacing: Bool) -> [RegistryEntry] {
+        let entries = isReplacing ? Array(registry.entries.values) : missingFromLog.compactMap { registry.entries[$0] }
+        // Compaction has to write something.
+        guard !entries.isEmpty else { return registry.trail.entries }
+
+        var restrictions: [RegistryEntry] = []
+        var definitions: [RegistryEntry] = []
+        for entry in entries {
+            guard case .item(let item) = entry.header.name, !entry.isRemoval else {
+                restrictions.append(entry)
+                continue
+            }
+            if let position = registry.tenureRecords[item], let record = registry.trail[position] {
+                let isInLog = !isReplacing && !missingAuditEntries.contains(position)
+                definitions += isInLog ? [] : [record]
+            }
+            definitions.append(entry)
+        }
+        return restrictions + definitions
     }
 
     /// Writes one batch of the audit entries that are missing from the log, unless it has changed since `pull`.
@@ -193,25 +210,5 @@ struct LogFollower: Sendable {
             byteCount += entry.json.count
         }
         return batch
-    }
-}
-
-/// The order in which entries are written back, so that a node that reads a partial log grants nothing by mistake.
-private enum TurnInLog: CaseIterable {
-    /// Without it, a definition would bring a revoked key back.
-    case restriction
-    /// Without it, a definition would show a name's new holder the data of the earlier one.
-    case tenureStart
-    case definition
-    case otherAuditRecord
-
-    init(of entry: RegistryEntry) {
-        if let record = entry.auditRecord {
-            self = TenureStart(recordedIn: record) == nil ? .otherAuditRecord : .tenureStart
-        } else if case .item = entry.header.name {
-            self = .definition
-        } else {
-            self = .restriction
-        }
     }
 }

@@ -173,6 +173,7 @@ extension Registrar.State {
 
             let state = try await harness.run("b")
             #expect(state.has(client: "shop"))
+            #expect(state.registry.auditRecords.count < 4000)
             #expect(state.registry.tenures.start(of: .client("shop")) == start)
         }
     }
@@ -185,7 +186,7 @@ extension Registrar.State {
             try await harness.run("a") { _ in try await harness.waitForFirstBatch() }
 
             let times = try await harness.run("b").registry.auditRecords.map(\.atMs).sorted()
-            #expect(!times.isEmpty)
+            #expect((1..<records.count).contains(times.count))
             #expect(times == records.suffix(times.count).map(\.atMs))
         }
     }
