@@ -63,8 +63,9 @@ struct NodeContext {
         let interval = max(wanted, checkRound)
         guard appCount > Schedule.maxUnspreadChecks else { return now + interval }
 
-        let batch = Int(interval.scaled(by: jitter) / Schedule.checkBatchPeriod)
-        let offset = Schedule.checkBatchPeriod * batch
+        let batchCount = (Double(appCount) / Double(Schedule.checksPerBatch)).rounded(.up)
+        let batch = (jitter * batchCount).rounded(.down)
+        let offset = interval.scaled(by: batch / batchCount)
         let round = ((now.sinceOrigin - offset) / interval).rounded(.down)
         return Instant(interval.scaled(by: round + 1) + offset) + .milliseconds(1)
     }

@@ -256,11 +256,10 @@ package struct Schedule: Equatable, Sendable {
     ///
     /// WeChat reportedly allows only 1000 probes a day.
     static let minDefaultProbePause = Duration.seconds(120)
-    /// The time between two batches of routine checks.
+    /// The average number of routine checks that start together, because waking the threads costs more than a check.
     ///
-    /// Waking the threads costs more than a check. A batch averages at most 25 checks, which leaves room for other
-    /// steps within `maxConcurrentSteps`.
-    static let checkBatchPeriod = Duration.milliseconds(500)
+    /// Even a large batch should stay below half of `maxConcurrentSteps`, where nudges are dropped.
+    static let checksPerBatch = 15
     /// The checks of up to this many apps are not spread out.
     static let maxUnspreadChecks = 20
     /// The minimum time between two rounds of checks that clock jumps cause.

@@ -78,7 +78,7 @@ import Testing
         #expect(cluster.leader.snapshot.node.stretchedWatch == .seconds(30))
     }
 
-    @Test func `the checks of many apps come in two batches a second`() {
+    @Test func `the checks of 300 apps come in two batches a second`() {
         let specs = (1000..<1300).map { CredentialSpec.token(of: "wx\($0)", .stable) }
         let cluster = SimulatedCluster(specs, schedules: [Schedule()], settles: false)
         cluster.run(for: 60)
