@@ -176,7 +176,7 @@ package actor CurlClient {
 
         // A request on a keep-alive connection should not wait for DNS. So when the addresses expire, only this request
         // looks them up, and the others keep using the old ones in the meantime.
-        if let known = knownHosts[host], .now < known.expiry {
+        if request.usesCaches, let known = knownHosts[host], .now < known.expiry {
             return known.addresses
         }
         knownHosts[host]?.expiry = .now + Self.addressLifetime

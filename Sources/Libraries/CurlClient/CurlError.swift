@@ -32,7 +32,7 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
     package let description: String
     /// Whether the server may have received the request.
     ///
-    /// If this is false, no byte reached the server and the request is safe to retry.
+    /// If this is false, the request is safe to retry: no byte reached the server, or it has `resendsAfter`.
     package var wasSent: Bool
     /// Whether the process stalled while sending, so that the request may have been sent after its deadline.
     package var mayHaveBeenSentLate = false

@@ -45,10 +45,10 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var sharesConnection = true
     /// Lets `CurlClient.send` repeat the request on a new connection, if a reused one closes or is silent for this long.
     ///
-    /// Set it only if the server may safely get the request twice.
+    /// Set it only if the server may safely get the request twice. An error then describes only the last attempt.
     package var resendsAfter: Duration?
-    /// Whether a new connection may resume a recent TLS session, and so skip the exchange of certificates.
-    package var resumesSession = true
+    /// Whether a new connection may skip the DNS lookup and the certificate, by using a recent one's results.
+    package var usesCaches = true
     /// Whether the kernel must stop retransmitting the request at its deadline, even if this process dies or freezes.
     ///
     /// Otherwise a request that has timed out can still arrive seconds later, when a broken link returns. If set, the

@@ -29,6 +29,8 @@ extension EasyHandle {
         try setConnection(for: request, keepsConnection: keepsConnection)
         try setAddresses(addresses, of: request.firstHop)
         try setTLS(caFile: request.caFile, keepsConnection: keepsConnection)
+        // From libcurl 8.12 on, a request without our `TLSSessions` would use the multi handle's.
+        try set(CURLOPT_SSL_SESSIONID_CACHE, to: request.usesCaches)
         try setRequestLine(of: request)
         try setBodyLength(of: request)
         try setHeaders(request.headers)

@@ -136,7 +136,7 @@ final class Transfer: @unchecked Sendable {
 
         try handle.configure(for: request, timeout: timeout, addresses: addresses, keepsConnection: keepsConnection)
         try setCallbacks()
-        if request.url.isTLS, request.resumesSession {
+        if request.url.isTLS, request.usesCaches {
             try handle.share(sessions)
         }
         try thread.add(handle)

@@ -11,13 +11,13 @@ package import KeeperCore
 package struct WeChatAPI: Sendable {
     /// The connection that a call needs.
     private enum Connection {
-        /// A keep-alive one, for the frequent calls. If it turns out to be dead, WeChat may get the call twice.
+        /// A keep-alive one, for the frequent calls. If it turns out to be dead, the call is repeated.
         case shared
         /// A new one, so that WeChat gets the call at most once. Tickets and WeCom's tokens have small quotas.
         case new
         /// A new one, on which the kernel stops retransmitting at the deadline.
         case forRotation
-        /// A new one with a full handshake, which shows that this node's link, address and CAs work now.
+        /// A new one after a DNS lookup and with a full handshake, which shows what works on this node now.
         case forTest
 
         init(for kind: CallKind) {
@@ -282,7 +282,7 @@ package struct WeChatAPI: Sendable {
             // A rotating call that is sent at the last moment would replace the token, and then lose the new one.
             request.connectTimeout = WeChatRoute.connectShare(of: timeLeft)
         case .forTest:
-            request.resumesSession = false
+            request.usesCaches = false
         }
     }
 

@@ -1,6 +1,7 @@
 import Basics
 import CurlClient
 import Glibc
+import Synchronization
 import TestSupport
 import Testing
 import WeChatSimulator
@@ -51,6 +52,24 @@ private func makeRequest(to baseURL: String) throws -> CurlRequest {
 
                 #expect(response.status == 200)
             }
+        }
+    }
+
+    @Test func `a request without caches notices that a host's name is gone`() async throws {
+        try await SimulatorServer.run(apps: apps) { server in
+            let isKnown = Atomic(true)
+            let names = HostNames { _ in
+                isKnown.load(ordering: .relaxed) ? .success(["127.0.0.1"]) : .failure(.unknown)
+            }
+            let client = CurlClient(usesKeepAlive: true, hostNames: names)
+            var request = try makeRequest(to: "http://wechat.example:\(server.port)")
+            _ = try await client.send(request, before: farDeadline)
+
+            isKnown.store(false, ordering: .relaxed)
+            request.usesCaches = false
+
+            let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
+            #expect(error?.cause == .name)
         }
     }
 

@@ -41,15 +41,15 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a slow server gets each request once`() async throws {
-        try await SimulatorServer.run(apps: []) { server in
-            server.arm(SimulatedFault(.delay, delayAfter: Self.impatient * 3))
+    @Test func `a server that has become slow gets only the first request twice`() async throws {
+        try await withWarmConnection { server in
+            server.arm(SimulatedFault(.delay, delayAfter: Self.impatient * 10))
 
-            for _ in 1...3 {
+            for _ in 1...4 {
                 try await send(to: server, resendingAfter: Self.impatient)
             }
 
-            #expect(server.calls.count == 3)
+            #expect(server.calls.count == 1 + 5)
         }
     }
 

@@ -20,9 +20,11 @@ import Testing
             _ = try await handshake(for: request)
 
             var test = request
-            test.resumesSession = false
+            test.usesCaches = false
+            let first = try await handshake(for: test)
+            let second = try await handshake(for: test)
 
-            #expect(try await handshake(for: test) == "full")
+            #expect([first, second] == ["full", "full"])
         }
     }
 

@@ -15,6 +15,9 @@ APP_COUNTS = (30, 300, 3000)
 SETTLE_SECONDS = 20
 # One round of checks with the most apps, and the longest time for which a node uses a connection.
 WINDOW_SECONDS = 60
+# A node's defaults.
+CHECK_SECONDS = 10
+MAX_CHECKS_PER_SECOND = 50
 LOG_SETTINGS = "log_format connections $connection; access_log %s connections;"
 
 
@@ -47,7 +50,8 @@ def measure(programs: dict[str, str]) -> Table:
             cpu_seconds = meters.cpu_seconds(case.node) - cpu_before[name, count]
             earlier = calls_before[name, count]
             calls = case.calls()[len(earlier) :]
-            if len(calls) < 0.9 * count:
+            expected = min(count / CHECK_SECONDS, MAX_CHECKS_PER_SECOND) * WINDOW_SECONDS
+            if len(calls) < 0.9 * expected:
                 raise Failure(f"{name} made only {len(calls)} checks for {count} apps. {case.node.log_tail}")
             cpu[count].figures[name] = 100 * cpu_seconds / WINDOW_SECONDS
             connections[count].figures[name] = len(set(calls) - set(earlier)) / WINDOW_SECONDS

@@ -77,7 +77,7 @@ struct PeerClient: Sendable {
 
     /// Asks a node for its status.
     ///
-    /// Like a forwarded report, this uses a new connection, so it fails whenever a report would.
+    /// Like a forwarded report, this uses a new connection, so it tests the link that a report needs.
     func status(of node: NodeStatus) async -> StatusResponse {
         do {
             let reply = try await exchange(.status, with: node, timeout: Schedule.statusTimeout)
