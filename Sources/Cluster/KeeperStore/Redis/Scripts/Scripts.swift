@@ -16,6 +16,11 @@ final class Scripts: Sendable {
         let forNodeList: String
     }
 
+    private enum StatusPlace: Hashable {
+        case lease
+        case nodeList(name: String)
+    }
+
     /// The maximum number of keys per `compare`.
     ///
     /// A full batch blocks Redis for about a millisecond.
@@ -24,6 +29,8 @@ final class Scripts: Sendable {
     let keys: RedisKeys
 
     private let keyring: Keyring
+    private let credentials: DecryptionCache<CredentialID, Credential>
+    private let statuses: DecryptionCache<StatusPlace, NodeStatus>
     /// Ticks reuse their ciphertexts, because a key is only good for about four billion random nonces.
     private let lastEncryptedMember = Mutex<EncryptedMember?>(nil)
 
@@ -31,6 +38,8 @@ final class Scripts: Sendable {
     init(cluster: String, keyring: Keyring, scratch: String = "") {
         keys = RedisKeys(prefix: "wxkeeper:{\(cluster)}:\(scratch)")
         self.keyring = keyring.derived(for: "store \(cluster) \(scratch)")
+        credentials = DecryptionCache(keyring: self.keyring)
+        statuses = DecryptionCache(keyring: self.keyring)
     }
 
     // MARK: The protocol's commands
@@ -141,11 +150,11 @@ final class Scripts: Sendable {
     }
 
     func decryptHolder(_ encrypted: String, incarnation: String) -> NodeStatus? {
-        keyring.decryptJSON(encrypted, context: Context.holder(incarnation))
+        statuses.decrypt(encrypted, context: Context.holder(incarnation), from: .lease)
     }
 
     func decryptCredential(_ encrypted: String, of id: CredentialID, version: UInt64) -> Credential? {
-        keyring.decryptJSON(encrypted, context: Context.credential(id, version: version))
+        credentials.decrypt(encrypted, context: Context.credential(id, version: version), from: id)
     }
 
     private func fill(_ reply: inout StoreReply, from result: TickResult, of tick: Tick) throws(RedisError) {
@@ -167,11 +176,9 @@ final class Scripts: Sendable {
     }
 
     private func decryptNode(_ node: StoredNode) -> SeenMember? {
-        guard let member: NodeStatus = keyring.decryptJSON(node.encryptedMember, context: Context.node(node.name))
-        else {
-            return nil
-        }
-        return SeenMember(member, silence: node.silence, hasCrashed: node.hasCrashed)
+        let context = Context.node(node.name)
+        let status = statuses.decrypt(node.encryptedMember, context: context, from: .nodeList(name: node.name))
+        return status.map { SeenMember($0, silence: node.silence, hasCrashed: node.hasCrashed) }
     }
 
     private func record(in fields: RedisReply, of id: CredentialID) throws(RedisError) -> Record? {
