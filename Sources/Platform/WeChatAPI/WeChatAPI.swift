@@ -189,7 +189,7 @@ package struct WeChatAPI: Sendable {
         _ token: Token,
         before deadline: ContinuousClock.Instant
     ) async -> QuotaOutcome {
-        let response = try? await send(for: app, on: .new, before: deadline, accepts4xx: true) { server in
+        let response = try? await send(for: app, on: .shared, before: deadline, accepts4xx: true) { server in
             CurlRequest(
                 server.appending(path: "/cgi-bin/openapi/quota/get", query: [("access_token", token.secret)]),
                 method: "POST",
