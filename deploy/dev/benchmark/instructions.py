@@ -2,6 +2,7 @@
 
 import re
 import subprocess
+import time
 from dataclasses import replace
 from pathlib import Path
 
@@ -9,12 +10,15 @@ import speed
 from report import Row, Table
 from servers import Sandbox, make_app
 
+# With more callers, the node would still be opening its connections to WeChat.
+CALL = replace(speed.CALL, connections=4)
 ROWS = [
     ("read, keep-alive", speed.READ),
     ("read, new connection", speed.READ_AND_CLOSE),
-    ("call, keep-alive", speed.CALL),
-    ("call, new connection", replace(speed.CALL, header="Connection: close")),
+    ("call, keep-alive", CALL),
+    ("call, new connection", replace(CALL, header="Connection: close")),
 ]
+WARM_UP_SECONDS = 10
 
 
 def measure(programs, seconds, output):
@@ -26,20 +30,32 @@ def measure(programs, seconds, output):
         callgrind = ["valgrind", "--tool=callgrind", "--fair-sched=yes", f"--callgrind-out-file={profile}"]
         with Sandbox() as sandbox:
             node = sandbox.start_node(program, sandbox.start_wechat(), [make_app()], under=callgrind)
-            for index, (_, load) in enumerate(ROWS):
-                responses = profile_load(name, node, load, seconds)
-                # callgrind numbers its dumps from 1.
-                rows[index].figures[name] = total_instructions(Path(f"{profile}.{index + 1}")) / responses / 1000
+            counts = [profile_load(name, node, load, seconds) for _, load in ROWS]
+            profile_rest(node, seconds)
+
+        # callgrind numbers its dumps from 1.
+        *totals, background = [total_instructions(Path(f"{profile}.{dump}")) for dump in range(1, len(ROWS) + 2)]
+        for row, total, responses in zip(rows, totals, counts):
+            row.figures[name] = (total - background) / responses / 1000
     return Table("Instructions per request", rows)
 
 
 def profile_load(name, node, load, seconds):
     """Warms the node up, dumps the profile of a second run, and returns the number of responses in that run."""
+    # Under callgrind, the first handshake takes seconds to read the system's CAs.
+    speed.run_wrk(name, node, replace(load, connections=1), WARM_UP_SECONDS)
     speed.run_wrk(name, node, load, seconds)
     control(node, "--zero")
     responses = speed.run_wrk(name, node, load, seconds)["responses"]
     control(node, "--dump")
     return responses
+
+
+def profile_rest(node, seconds):
+    """Dumps the profile of the node's background work, which can be a fifth of all that it does under callgrind."""
+    control(node, "--zero")
+    time.sleep(seconds)
+    control(node, "--dump")
 
 
 def control(node, option):

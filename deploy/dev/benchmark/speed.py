@@ -18,6 +18,8 @@ SCRIPT = Path(__file__).with_name("load.lua")
 REFERENCE_UPSTREAM = """
 access_log off;
 proxy_ssl_protocols TLSv1.3;
+# Each turn ends with calls in flight, whose connections to WeChat would otherwise be lost.
+proxy_ignore_client_abort on;
 upstream wechat { server 127.0.0.1:%d; keepalive 256; keepalive_requests 1000000000; }
 """
 REFERENCE_LOCATIONS = """
