@@ -19,7 +19,9 @@ from servers import APPID, Failure, Sandbox, make_app
 TOKEN = "benchmark"
 KEY = os.urandom(32)
 NONCE = "1"
-STEADY_RATE = 500
+STEADY_RATE = 100
+# How many pushes each second of `--seconds` adds to the runs at full speed.
+FLOOD_COUNT = 1000
 LONE_PUSHES = 15
 # Long enough for a node to stop polling quickly. The range spreads the pushes over the period of its slow poll.
 REST_SECONDS = (1.2, 2.2)
@@ -36,6 +38,7 @@ def measure(programs, seconds):
     lone = Row("a lone push to a follower, until the leader delivers it", "ms")
 
     count = STEADY_RATE * seconds
+    flood = FLOOD_COUNT * seconds
     for name, program in programs.items():
         with Sandbox() as sandbox:
             node = start_node(sandbox, program)
@@ -45,8 +48,8 @@ def measure(programs, seconds):
             steady = batch.send(node, make_pushes(count, "text"), "<Encrypt>", STEADY_RATE)
             p50.figures[name] = steady.milliseconds(percentile=50)
             p99.figures[name] = steady.milliseconds(percentile=99)
-            replied.figures[name] = batch.send(node, make_pushes(2 * count, "text"), "<Encrypt>").per_second
-            stored.figures[name] = batch.send(node, make_pushes(2 * count, "image"), "success").per_second
+            replied.figures[name] = batch.send(node, make_pushes(flood, "text"), "<Encrypt>").per_second
+            stored.figures[name] = batch.send(node, make_pushes(flood, "image"), "success").per_second
         lone.figures[name] = time_lone_pushes(program)
     return Table("Pushes", [p50, p99, replied, stored, lone])
 

@@ -1,7 +1,7 @@
 /// Divides a node's file descriptors, connections and memory among its features, so that none can starve another.
 ///
 /// A reserve for the lease and for renewals is set aside first. The features get their full caps if enough descriptors
-/// remain, which requires a limit of about 7,900. Otherwise all caps shrink proportionally.
+/// remain, which requires a limit of about 7,800. Otherwise all caps shrink proportionally.
 ///
 /// Every connection and request has a bounded size, and the full caps are chosen to fit in 512 MB.
 package struct ResourceBudget: Sendable {
