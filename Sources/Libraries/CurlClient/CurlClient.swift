@@ -82,41 +82,6 @@ package actor CurlClient {
         return try await stream.readAll(limit: request.responseLimit)
     }
 
-    /// A slow server looks just like a dead connection, and would get every request twice. So its requests use new
-    /// connections, which need no resending, until one of them gets a quick response.
-    private func send(
-        _ request: CurlRequest,
-        resendingAfter limit: Duration,
-        before deadline: ContinuousClock.Instant
-    ) async throws(CurlError) -> CurlResponse {
-        let server = request.url.address
-        var request = request
-        if slowServers.contains(server) {
-            request.sharesConnection = false
-        }
-
-        let stream = try await open(request, before: deadline)
-        let sentAt = ContinuousClock.now
-        let isReused = stream.transfer.isConnectionReused
-        do {
-            let response = try await stream.readAll(limit: request.responseLimit)
-            if .now - sentAt < limit {
-                slowServers.remove(server)
-            } else {
-                slowServers.insert(server)
-            }
-            return response
-        } catch {
-            guard error.cause == .deadline || error.cause == .response else { throw error }
-            slowServers.insert(server)
-            guard isReused, .now < deadline else { throw error }
-        }
-
-        // The other idle connections may have died together with this one.
-        request.sharesConnection = false
-        return try await send(request, resendingAfter: limit, before: deadline)
-    }
-
     /// Combines `open` with the first `read`, which saves a hop to libcurl's thread and one back.
     ///
     /// The request must not have a `remainder`. Unlike the plain `open`, this can throw after sending.
@@ -201,6 +166,78 @@ package actor CurlClient {
             return try await hostNames.addresses(of: host, within: timeout)
         } catch {
             throw Task.isCancelled ? .cancelled : CurlError(.name, "cannot resolve \(host): \(error.reason)")
+        }
+    }
+
+    // MARK: Resending
+
+    /// A slow server looks just like a dead connection, and would get every request twice. So its requests use new
+    /// connections, which need no resending, until one of them gets a quick response.
+    private func send(
+        _ request: CurlRequest,
+        resendingAfter limit: Duration,
+        before deadline: ContinuousClock.Instant
+    ) async throws(CurlError) -> CurlResponse {
+        let server = request.url.address
+        var unshared = request
+        unshared.sharesConnection = false
+
+        let stream = try await open(slowServers.contains(server) ? unshared : request, before: deadline)
+        let sentAt = ContinuousClock.now
+        if await needsResending(stream.transfer) {
+            slowServers.insert(server)
+            // The other idle connections may have died together with this one.
+            return try await race(stream, against: unshared, before: deadline).get()
+        }
+
+        do {
+            let response = try await stream.readAll(limit: request.responseLimit)
+            if .now - sentAt < limit {
+                slowServers.remove(server)
+            } else {
+                slowServers.insert(server)
+            }
+            return response
+        } catch {
+            if error.cause == .deadline {
+                slowServers.insert(server)
+            }
+            throw error
+        }
+    }
+
+    /// Waits until that is known.
+    private func needsResending(_ transfer: Transfer) async -> Bool {
+        guard transfer.isConnectionReused else { return false }
+        await wait(for: .resendDue, on: transfer)
+        return !transfer.hasEnded || transfer.error?.cause == .response
+    }
+
+    /// Sends `request`, and returns its result unless `stream` gets a response first.
+    ///
+    /// The first attempt stays open, because a slow server may have too little time left for the second.
+    private func race(
+        _ stream: CurlStream,
+        against request: CurlRequest,
+        before deadline: ContinuousClock.Instant
+    ) async -> Result<CurlResponse, CurlError> {
+        await withTaskGroup(of: Result<CurlResponse, CurlError>?.self) { group in
+            group.addTask {
+                try? await .success(stream.readAll(limit: request.responseLimit))
+            }
+            group.addTask {
+                do throws(CurlError) {
+                    return .success(try await self.send(request, before: deadline))
+                } catch {
+                    return .failure(error)
+                }
+            }
+            defer { group.cancelAll() }
+
+            for await case let result? in group {
+                return result
+            }
+            preconditionFailure("the second attempt always has a result")
         }
     }
 

@@ -43,7 +43,7 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var endsAtEarlyJSON = false
     /// Whether the request may use a connection that earlier or later requests use too.
     package var sharesConnection = true
-    /// Lets `CurlClient.send` repeat the request on a new connection, if a reused one closes or is silent for this long.
+    /// Lets `CurlClient.send` repeat the request on a new connection, if a reused one closes or takes this long.
     ///
     /// Set it only if the server may safely get the request twice. An error then describes only the last attempt.
     package var resendsAfter: Duration?

@@ -14,6 +14,8 @@ final class Transfer: @unchecked Sendable {
     /// Waiters are also resumed when the transfer ends.
     enum Milestone {
         case sendingStarted
+        /// The request's `resendsAfter` has passed on a reused connection.
+        case resendDue
         /// libcurl has consumed everything that was written, or the response has to be read first.
         case readyToWrite
         case bodyReceived(atLeast: Int)
@@ -61,6 +63,8 @@ final class Transfer: @unchecked Sendable {
     ///
     /// From then on, the server may have acted on the request.
     private(set) var wasSent = false
+    /// When `Milestone.resendDue` is reached, or nil if it is not ahead.
+    private var resendAt: ContinuousClock.Instant?
     /// Whether the request is known to have been sent before its deadline.
     private var wasSentInTime = false
     /// The part of the body that the task has written and libcurl has not consumed yet.
@@ -94,7 +98,12 @@ final class Transfer: @unchecked Sendable {
     /// The deadline for the next call to `roundEnded`, even if libcurl is idle.
     var nextCheck: ContinuousClock.Instant {
         guard wasSent else { return .now + Self.connectCheckInterval }
-        return min(hardDeadline, idleDeadline ?? hardDeadline, link?.nextCheck ?? hardDeadline)
+        return min(
+            hardDeadline,
+            idleDeadline ?? hardDeadline,
+            link?.nextCheck ?? hardDeadline,
+            resendAt ?? hardDeadline
+        )
     }
 
     /// A fallback deadline in case libcurl's timer never fires.
@@ -106,13 +115,8 @@ final class Transfer: @unchecked Sendable {
     /// When the idle timeout expires unless there is progress, or nil while we are not waiting for the server.
     private var idleDeadline: ContinuousClock.Instant? {
         let isWaitingForServer = wasSent && !isPaused && !hasEnded
-        guard isWaitingForServer, let idleTimeout else { return nil }
-        return lastProgress + idleTimeout
-    }
-
-    private var idleTimeout: Duration? {
-        guard isConnectionReused, let limit = request.resendsAfter else { return request.idleTimeout }
-        return limit
+        guard isWaitingForServer, let timeout = request.idleTimeout else { return nil }
+        return lastProgress + timeout
     }
 
     /// Valid once sending has started.
@@ -146,6 +150,7 @@ final class Transfer: @unchecked Sendable {
     func hasReached(_ milestone: Milestone) -> Bool {
         switch milestone {
         case .sendingStarted: wasSent
+        case .resendDue: resendAt == nil
         case .readyToWrite: unsent.isEmpty || isBufferFull
         case .bodyReceived(let count): response.body.count >= count
         }
@@ -220,8 +225,12 @@ final class Transfer: @unchecked Sendable {
             end(with: error)
         }
 
-        if let idleDeadline, let idleTimeout, now >= idleDeadline {
-            end(with: CurlError(.deadline, "no data for \(idleTimeout.text)"))
+        if let idleDeadline, let timeout = request.idleTimeout, now >= idleDeadline {
+            end(with: CurlError(.deadline, "no data for \(timeout.text)"))
+        }
+
+        if let resendAt, now >= resendAt {
+            self.resendAt = nil
         }
 
         if let patience = request.patience, !hasEnded {
@@ -397,6 +406,9 @@ extension Transfer {
         } else {
             wasSent = true
             noteProgress()
+            if isConnectionReused, let limit = request.resendsAfter {
+                resendAt = .now + limit
+            }
             if request.patience != nil {
                 link = LinkWatch(normalUserTimeout: request.userTimeout)
             }

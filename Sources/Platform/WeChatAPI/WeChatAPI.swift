@@ -37,7 +37,7 @@ package struct WeChatAPI: Sendable {
     private static let maxResponseBytes = 256 << 10
     /// WeChat documents two hours, and may raise that.
     private static let validLifetimeSeconds = 1...(30 * 86_400)
-    /// A silent keep-alive connection is given up after this fraction (1/n) of the timeout, which is 0.5 s by default.
+    /// A call on a keep-alive connection is repeated after this fraction (1/n) of the timeout, which is 0.5 s by default.
     ///
     /// That leaves time for a new connection, and then for a fallback domain.
     private static let resendDivisor = 6

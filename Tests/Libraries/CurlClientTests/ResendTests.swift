@@ -31,6 +31,15 @@ import WeChatSimulator
         }
     }
 
+    @Test func `the first attempt can still succeed after the request was resent`() async throws {
+        try await withWarmConnection { server in
+            server.arm(SimulatedFault(.delay, times: 1, delayAfter: Self.impatient * 10))
+            server.arm(SimulatedFault(.hang))
+
+            await #expect(throws: Never.self) { try await send(to: server, resendingAfter: Self.impatient) }
+        }
+    }
+
     @Test func `a request is resent only once`() async throws {
         try await withWarmConnection { server in
             server.arm(SimulatedFault(.resetAfter))
@@ -49,7 +58,7 @@ import WeChatSimulator
                 try await send(to: server, resendingAfter: Self.impatient)
             }
 
-            #expect(server.calls.count == 1 + 5)
+            #expect(server.calls.count <= 1 + 5)
         }
     }
 
