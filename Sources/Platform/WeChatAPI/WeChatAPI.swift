@@ -10,7 +10,7 @@ package import KeeperCore
 /// retry a call that has failed.
 package struct WeChatAPI: Sendable {
     /// The connection that a call needs.
-    private enum Connection {
+    package enum Connection: Sendable {
         /// A keep-alive one, for the frequent calls. If it turns out to be dead, the call is repeated.
         case shared
         /// A new one, so that WeChat gets the call at most once. Tickets and WeCom's tokens have small quotas.
@@ -109,7 +109,7 @@ package struct WeChatAPI: Sendable {
     package func verifyAccess(to app: App, timeout: Duration) async -> SecretVerdict {
         let verdict = await verifySecret(of: app, before: .now + timeout)
         guard case .accepted(let token) = verdict, app.tokenType == .wecom else { return verdict }
-        let outcome = await checkAddress(for: app, token, before: .now + timeout)
+        let outcome = await probe(app, token, on: .forTest, before: .now + timeout)
         guard case .inconclusive(let failure) = outcome else { return verdict }
         return .inconclusive(failure)
     }
@@ -140,20 +140,7 @@ package struct WeChatAPI: Sendable {
     /// Tests a token by asking for WeChat's own IP addresses.
     ///
     /// That call has no side effects.
-    package func probe(_ app: App, _ token: Token, before deadline: ContinuousClock.Instant) async -> ProbeOutcome {
-        await probe(app, token, on: .shared, before: deadline)
-    }
-
-    /// Like `probe`, but connects afresh, to find out whether WeChat accepts the address that this node has now.
-    package func checkAddress(
-        for app: App,
-        _ token: Token,
-        before deadline: ContinuousClock.Instant
-    ) async -> ProbeOutcome {
-        await probe(app, token, on: .forTest, before: deadline)
-    }
-
-    private func probe(
+    package func probe(
         _ app: App,
         _ token: Token,
         on connection: Connection,

@@ -32,6 +32,23 @@ import WeChatSimulator
         }
     }
 
+    @Test func `each check of a reported token has a connection of its own`() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            let token = try await node.waitForCredential().fingerprint
+            let before = cluster.weChat.connections
+
+            for _ in 1...2 {
+                try await eventually("the token is confirmed") {
+                    guard case .token(let grant) = await node.report(token) else { return false }
+                    return grant.isStillValid
+                }
+            }
+
+            #expect(cluster.weChat.connections >= before + 2)
+        }
+    }
+
     @Test func `the previous token has no owner after the overlap`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start(overlap: .seconds(1))

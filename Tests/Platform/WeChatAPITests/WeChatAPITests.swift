@@ -31,7 +31,7 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
                 throw LabError("no token")
             }
             #expect(wechat.calls.last?.isRotating == kind.rotates)
-            #expect(await api.probe(app, token, before: distantDeadline) == .alive)
+            #expect(await api.probe(app, token, on: .shared, before: distantDeadline) == .alive)
 
             for type in ticketTypes {
                 let outcome = await api.fetch(app, .ticket(type, with: token), before: distantDeadline)
@@ -121,7 +121,7 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
     @Test func `stable tokens and probes share a connection`() async throws {
         try await withWarmAPI { api, wechat in
             _ = await api.fetch(shop, .stable, before: distantDeadline)
-            _ = await api.probe(shop, Token("token"), before: distantDeadline)
+            _ = await api.probe(shop, Token("token"), on: .shared, before: distantDeadline)
 
             #expect(wechat.connections == 1)
         }
@@ -141,7 +141,7 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
     @Test func `the tests of the link, the address and the secret connect afresh`() async throws {
         try await withWarmAPI { api, wechat in
             _ = await api.checkConnectivity(for: [shop], before: distantDeadline)
-            _ = await api.checkAddress(for: shop, Token("token"), before: distantDeadline)
+            _ = await api.probe(shop, Token("token"), on: .forTest, before: distantDeadline)
             _ = await api.verifySecret(of: shop, before: distantDeadline)
 
             #expect(wechat.connections == 4)
@@ -335,7 +335,7 @@ private var distantDeadline: ContinuousClock.Instant { .now + .seconds(60) }
     private func probe(respondingWith errcode: Int) async throws -> ProbeOutcome {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.error(errcode), endpoint: .domainIP))
-            return try await makeAPI(wechat.url).probe(shop, Token("token"), before: distantDeadline)
+            return try await makeAPI(wechat.url).probe(shop, Token("token"), on: .new, before: distantDeadline)
         }
     }
 }

@@ -52,6 +52,8 @@ package indirect enum Action: Sendable {
         package var account: Fingerprint?
         package var token: Token
         package var deadline: Instant
+        /// Whether a client has reported the token.
+        package var settlesReport = false
 
         init(of id: CredentialID, _ credential: Credential, deadline: Instant) {
             credentialID = id

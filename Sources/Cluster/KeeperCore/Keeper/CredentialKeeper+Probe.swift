@@ -56,7 +56,9 @@ extension CredentialKeeper {
         guard let current else { return }
         let settlesReport = isReported || watch.hasUncheckedReport
         activity = .probing(current.fingerprint, startedAt: context.now, settlesReport: settlesReport)
-        context.actions.append(.probe(Action.Probe(of: id, current, deadline: context.callDeadline)))
+        var probe = Action.Probe(of: id, current, deadline: context.callDeadline)
+        probe.settlesReport = settlesReport
+        context.actions.append(.probe(probe))
     }
 
     mutating func handleProbeOutcome(_ outcome: ProbeOutcome, _ context: inout NodeContext) {

@@ -25,7 +25,8 @@ struct ActionPerformer: Sendable {
         case .call(let call):
             .callCompleted(call.credentialID, await fetch(call))
         case .probe(let probe):
-            .probeCompleted(probe.credentialID, await check(probe, with: weChat.probe))
+            // A repair may need a new connection. If the probe fails without one, the report waits for another node.
+            .probeCompleted(probe.credentialID, await check(probe, on: probe.settlesReport ? .new : .shared))
         case .askForQuota(let probe):
             .quotaRequestEnded(probe.credentialID, await quota(asking: probe))
         case .forward(let forward):
@@ -35,7 +36,7 @@ struct ActionPerformer: Sendable {
         case .checkWeChat:
             .weChatChecked(await checkWeChat())
         case .checkAddress(let probe):
-            .addressChecked(probe.credentialID.app, await check(probe, with: weChat.checkAddress))
+            .addressChecked(probe.credentialID.app, await check(probe, on: .forTest))
         case .respond, .note, .publish, .publishAll, .unpublish:
             preconditionFailure("this action needs no I/O")
         }
@@ -69,14 +70,11 @@ struct ActionPerformer: Sendable {
         return await weChat.fetch(app, call.kind, before: clock.deadline(at: call.deadline))
     }
 
-    private func check(
-        _ probe: Action.Probe,
-        with call: (App, Token, _ deadline: ContinuousClock.Instant) async -> ProbeOutcome
-    ) async -> ProbeOutcome {
+    private func check(_ probe: Action.Probe, on connection: WeChatAPI.Connection) async -> ProbeOutcome {
         guard let app = app(probe.credentialID.app, expectingAccount: probe.account) else {
             return .inconclusive(FetchFailure(.appRemoved))
         }
-        let outcome = await call(app, probe.token, clock.deadline(at: probe.deadline))
+        let outcome = await weChat.probe(app, probe.token, on: connection, before: clock.deadline(at: probe.deadline))
         alarms.recordCheck(outcome, of: app.id)
         return outcome
     }
