@@ -223,6 +223,9 @@ import WeChatSimulator
             try await fixture.pushMany(7, at: [1])
             try await fixture.waitForDeliveries(7)
             try await node.stop()
+            // For up to a second, the other node takes it for running, and does not note what has been delivered.
+            try await fixture.cluster.nodes[0].stop()
+            try await fixture.cluster.nodes[0].start()
             // Push one more event, so the total proves that the other node has read the stopped node's final report.
             try await fixture.pushMany(1, at: [0], prefix: "last")
             try await eventually(front, shows: #""backlog":8,"client":"worker""#, at: "/inbox")
