@@ -171,6 +171,8 @@ package actor CurlClient {
 
     // MARK: Resending
 
+    /// Sends a request, and repeats it once if its keep-alive connection seems to be dead.
+    ///
     /// A slow server looks just like a dead connection, and would get every request twice. So its requests use new
     /// connections, which need no resending, until one of them gets a quick response.
     private func send(
@@ -206,7 +208,7 @@ package actor CurlClient {
         }
     }
 
-    /// Waits until that is known.
+    /// Waits until the transfer has ended or is overdue, and returns whether its connection seems to be dead.
     private func needsResending(_ transfer: Transfer) async -> Bool {
         guard transfer.isConnectionReused else { return false }
         await wait(for: .resendDue, on: transfer)

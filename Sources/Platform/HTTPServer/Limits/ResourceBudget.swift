@@ -39,7 +39,9 @@ package struct ResourceBudget: Sendable {
         /// All connections to Redis, its Sentinels or its cluster, and the resolver's sockets for them.
         static let redis = 32
         /// The core works on 64 credentials at a time (`Schedule.maxConcurrentSteps`), each with one request to WeChat
-        /// or to the leader. As many keep-alive connections to WeChat may be idle meanwhile.
+        /// or to the leader.
+        ///
+        /// As many keep-alive connections to WeChat may be idle meanwhile.
         static let renewals = 64 * descriptorsPerRequest + 64
         /// Requests to the webhook, and requests to nodes that do not ask for a token.
         static let peersAndWebhook = 20 * descriptorsPerRequest
