@@ -58,7 +58,8 @@ import WeChatSimulator
                 try await send(to: server, resendingAfter: Self.impatient)
             }
 
-            #expect(server.calls.count <= 1 + 5)
+            // One call warmed the connection, and only the first of these four may be repeated.
+            #expect(server.calls.count <= 6)
         }
     }
 

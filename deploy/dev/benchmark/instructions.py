@@ -52,7 +52,7 @@ def profile_load(name, node, load, seconds):
 
 
 def profile_rest(node, seconds):
-    """Dumps the profile of the node's background work, which can be a fifth of all that it does under callgrind."""
+    """Dumps the profile of the node's background work, which can be a third of all that it does under callgrind."""
     control(node, "--zero")
     time.sleep(seconds)
     control(node, "--dump")

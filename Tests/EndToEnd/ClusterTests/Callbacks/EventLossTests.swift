@@ -223,7 +223,8 @@ import WeChatSimulator
             try await fixture.pushMany(7, at: [1])
             try await fixture.waitForDeliveries(7)
             try await node.stop()
-            // For up to a second, the other node takes it for running, and does not note what has been delivered.
+            // A peer counts as running for a second after it stops, and its delivered events are not recounted
+            // until then. Restarting the other node ends that state for certain.
             try await fixture.cluster.nodes[0].stop()
             try await fixture.cluster.nodes[0].start()
             // Push one more event, so the total proves that the other node has read the stopped node's final report.
