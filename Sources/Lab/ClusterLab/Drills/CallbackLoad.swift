@@ -78,9 +78,15 @@ package final class CallbackLoad: Sendable {
     /// Pushes distinct messages with the same sender and timestamp.
     ///
     /// Returns once every push has completed or timed out.
-    package func push(_ count: Int, perSecond: Int, _ options: SimulatedPusher.Options = .init()) async throws {
+    /// - Parameter maxConcurrent: While this many pushes are open, the next one waits, and the rate drops.
+    package func push(
+        _ count: Int,
+        perSecond: Int,
+        maxConcurrent: Int = 200,
+        _ options: SimulatedPusher.Options = .init()
+    ) async throws {
         let start = ContinuousClock.now
-        try await (0..<count).concurrentMap(limit: 200) { index in
+        try await (0..<count).concurrentMap(limit: maxConcurrent) { index in
             try await Task.sleep(until: start + .seconds(index) / perSecond)
             try await self.pushOne(options)
         }

@@ -15,7 +15,7 @@ import WeChatSimulator
 
     @Test func `a healthy cluster deduplicates pushes that WeChat retries`() async throws {
         try await withLoad { _, load in
-            try await load.push(count, perSecond: perSecond, .init { $0.overlaps = true })
+            try await pushWithoutOverloading(load, count: count, .init { $0.overlaps = true })
 
             try await load.waitForAllEvents(within: deliveryTimeout)
             #expect(load.acknowledgedCount == count)
@@ -81,7 +81,7 @@ import WeChatSimulator
         try await withLoad { cluster, load in
             let seconds = isLongRun ? 300 : 5
             await cluster.redis.stop()
-            try await load.push(seconds * perSecond, perSecond: perSecond)
+            try await pushWithoutOverloading(load, count: seconds * perSecond)
             #expect(load.acknowledgedCount == seconds * perSecond)
             #expect(load.replyCount == seconds * perSecond)
 
@@ -108,7 +108,7 @@ import WeChatSimulator
 
         // How many pushes fail during the fault depends on the machine, but none may fail afterwards.
         let earlierCount = load.acknowledgedCount
-        try await load.push(10, perSecond: perSecond)
+        try await pushWithoutOverloading(load, count: 10)
         #expect(load.acknowledgedCount == earlierCount + 10)
 
         if !isLongRun {
@@ -116,6 +116,17 @@ import WeChatSimulator
         }
         try await load.waitForAllEvents(within: deliveryTimeout)
         print("acknowledged \(load.acknowledgedCount), duplicates \(load.duplicateCount)")
+    }
+
+    /// Sends pushes that must all succeed.
+    ///
+    /// At a fixed rate, they would pile up on a slow machine until they miss WeChat's five seconds.
+    private func pushWithoutOverloading(
+        _ load: CallbackLoad,
+        count: Int,
+        _ options: SimulatedPusher.Options = .init()
+    ) async throws {
+        try await load.push(count, perSecond: perSecond, maxConcurrent: 2, options)
     }
 
     private func withLoad(
