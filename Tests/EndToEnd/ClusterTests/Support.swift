@@ -129,6 +129,20 @@ extension Cluster {
         }
     }
 
+    /// Waits until every node has it on disk that the chat was told about an alarm.
+    ///
+    /// If the sender stops before that, the alarm may rightly be sent again.
+    func waitUntilAllNodesRememberSending(_ alarm: String) async throws {
+        let keyring = Keyring(Secret(plan.clusterSecret))
+        for node in nodes {
+            try await eventually("node \(node.name) has saved that \(alarm) was sent", every: .milliseconds(250)) {
+                let file = FileManager.default.contents(atPath: "\(sandbox.path)/state-\(node.name)/notifications")
+                guard let file, let json = keyring.decrypt(file, context: "notifications") else { return false }
+                return String(utf8: json).contains(alarm)
+            }
+        }
+    }
+
     /// Waits until every node has seen a heartbeat from each of the others.
     ///
     /// A name in `/status` may come from the roster, but only a heartbeat carries the start time.

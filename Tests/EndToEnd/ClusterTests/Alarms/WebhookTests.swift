@@ -42,11 +42,18 @@ import WeChatSimulator
 
             cluster.wechat.put(SimulatedApp(id: stable, secret: String(repeating: "ab", count: 16)))
             try await eventually("the alarm arrives") { cluster.alarms.contains("[credentials-rejected]") }
-            try await cluster.nodes[1].stop()
-            try await cluster.nodes[1].start()
+            try await cluster.waitUntilAllNodesRememberSending("credentials-rejected")
+
+            // Without its peers, the node has only its own file to go by.
+            for node in cluster.nodes {
+                try await node.stop()
+            }
+            let follower = cluster.nodes[1]
+            try await follower.start()
+            try await eventually(follower.http, shows: #""code":"credentials-rejected""#)
 
             // An urgent alarm that comes later shows that the restarted node has had its chance to repeat the first.
-            try cluster.nodes[1].reload(replacing: "clients:", with: "clinets:")
+            try follower.reload(replacing: "clients:", with: "clinets:")
             try await eventually("the second alarm arrives") { cluster.alarms.contains("[reload-failed]") }
             #expect(cluster.alarms.ranges(of: "[credentials-rejected]").count == 1)
         }
