@@ -29,6 +29,20 @@ import Testing
     }
 
     @Test(arguments: [
+        ("wecom", "ALL", ChatSettings.Mention.everyone),
+        ("feishu", "All", .everyone),
+        ("wecom", "138-0013-8000", .mobile("13800138000")),
+        ("dingtalk", "138 0013 8000", .mobile("13800138000")),
+        ("dingtalk", "+852-61234567", .mobile("+852-61234567")),
+        ("wecom", "2024-0013", .user("2024-0013")),
+    ])
+    func `a mention is read as people write it`(format: String, text: String, mention: ChatSettings.Mention) throws {
+        let settings = try read(alarms("format: \(format), mention: [\(text)]")).alarms
+
+        #expect(settings?.main.mentions == [mention])
+    }
+
+    @Test(arguments: [
         ("mention: all", "alarms.mention", "format: wecom | dingtalk | feishu"),
         ("format: wecom, mention: ['@all']", "alarms.mention[0]", "a userid, or all"),
         ("format: dingtalk, mention: ['a b']", "alarms.mention[0]", "a mobile number"),

@@ -51,10 +51,10 @@ extension ChatSettings {
 
 extension ChatSettings.Mention {
     fileprivate init?(mobileOrUserID text: String) {
-        if text == "all" {
+        if text.lowercased() == "all" {
             self = .everyone
-        } else if Self.isMobileNumber(text) {
-            self = .mobile(text)
+        } else if let number = Self.mobileNumber(text) {
+            self = .mobile(number)
         } else if text.isName(punctuation: "._-@"), text.utf8.first?.isAlphanumeric == true {
             self = .user(text)
         } else {
@@ -63,7 +63,7 @@ extension ChatSettings.Mention {
     }
 
     fileprivate init?(openID text: String) {
-        if text == "all" {
+        if text.lowercased() == "all" {
             self = .everyone
         } else if text.hasPrefix("ou_"), text.isName(punctuation: "_") {
             self = .user(text)
@@ -73,11 +73,15 @@ extension ChatSettings.Mention {
     }
 
     /// A userid may consist of digits too, so only a mainland number or one with a country code counts.
-    private static func isMobileNumber(_ text: String) -> Bool {
+    private static func mobileNumber(_ text: String) -> String? {
         let bytes = text.utf8
         if bytes.starts(with: "+".utf8) {
-            return (7...20).contains(bytes.count) && bytes.dropFirst().allSatisfy("0123456789-".utf8.contains)
+            let isNumber = (7...20).contains(bytes.count) && bytes.dropFirst().allSatisfy("0123456789-".utf8.contains)
+            return isNumber ? text : nil
         }
-        return bytes.count == 11 && bytes.starts(with: "1".utf8) && bytes.allSatisfy("0123456789".utf8.contains)
+        // People write 138-0013-8000 or 138 0013 8000, but the robots expect only the digits.
+        let digits = bytes.filter { !"- ".utf8.contains($0) }
+        guard digits.count == 11, digits.starts(with: "1".utf8) else { return nil }
+        return digits.allSatisfy("0123456789".utf8.contains) ? String(utf8: digits) : nil
     }
 }
