@@ -68,20 +68,23 @@ extension Localized {
     }
 
     fileprivate static func webhookAdvice(for chat: Chat) -> Localized {
-        var settings = Localized(
-            en: "alarms.webhook, alarms.format and alarms.secret",
-            zh: "alarms.webhook、alarms.format 和 alarms.secret"
-        )
-        if chat != .main {
-            settings = Localized(
-                en: "and the team's webhook, format and secret in alarms.teams",
-                zh: "alarms.teams 里该团队的 webhook、format 和 secret"
-            )
-        }
+        let settings =
+            switch chat {
+            case .main:
+                Localized(
+                    en: "alarms.webhook, alarms.format and alarms.secret",
+                    zh: "alarms.webhook、alarms.format 和 alarms.secret"
+                )
+            case .team:
+                Localized(
+                    en: "the team's webhook, format and secret in alarms.teams",
+                    zh: "alarms.teams 里该团队的 webhook、format 和 secret"
+                )
+            }
         return Localized(
             en: """
-                check the node's DNS and firewall, the robot's security settings, \(settings). If you change the URL \
-                or another alarms setting, change it on every node and reload
+                check the node's DNS and firewall, and the robot's security settings. Also check \(settings). \
+                If you change the URL or another alarms setting, change it on every node and reload
                 """,
             zh: """
                 请检查该节点的 DNS 和防火墙、机器人的安全设置，以及 \(settings)。\
