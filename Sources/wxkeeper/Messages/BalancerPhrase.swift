@@ -5,10 +5,12 @@ import Localization
 enum BalancerPhrase {
     static let portRule = Localized(en: "use a port from 1 to 65535", zh: "请填写 1 到 65535 之间的端口")
 
-    static let portForCallbacks = Localized(
-        en: "--port: with --public-port, port 80 is for callbacks; choose another",
-        zh: "--port：指定了 --public-port 时，80 端口用于接收回调，请换一个端口"
-    )
+    static func portForCallbacks(_ port: Int) -> Localized {
+        Localized(
+            en: "--port: with --public-port, port \(String(port)) is for callbacks; choose another",
+            zh: "--port：指定了 --public-port 时，\(String(port)) 端口用于接收回调，请换一个端口"
+        )
+    }
 
     static func privatePort(_ address: HostPort, of name: String) -> Localized {
         Localized(

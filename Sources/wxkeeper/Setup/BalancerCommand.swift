@@ -7,6 +7,14 @@ import TokenAPI
 struct BalancerCommand: AsyncParsableCommand {
     enum Product: String, CaseIterable, ExpressibleByArgument {
         case haproxy, nginx
+
+        /// The ports on which its file listens if it forwards callbacks.
+        var callbackPorts: [Int] {
+            switch self {
+            case .haproxy: [80]
+            case .nginx: [80, 2179]
+            }
+        }
     }
 
     static let configuration = CommandConfiguration(
@@ -45,8 +53,8 @@ struct BalancerCommand: AsyncParsableCommand {
                 throw ValidationError(CommandPhrase.invalidValue(in: option, BalancerPhrase.portRule).translated)
             }
         }
-        if publicPort != nil, port == 80 {
-            throw ValidationError(BalancerPhrase.portForCallbacks.translated)
+        if publicPort != nil, product.callbackPorts.contains(port) {
+            throw ValidationError(BalancerPhrase.portForCallbacks(port).translated)
         }
     }
 

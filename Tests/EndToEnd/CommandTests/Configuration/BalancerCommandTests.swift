@@ -58,12 +58,13 @@ import Testing
             try await machine.serve()
 
             for (options, error) in [
-                ("--port \(machine.port)", "where the load balancer would listen"),
-                ("--public-port \(machine.port)", "must not be public"),
-                ("--public-port 8080 --port 80", "port 80 is for callbacks"),
-                ("--public-port 0", "--public-port: use a port from 1 to 65535"),
+                ("haproxy --port \(machine.port)", "where the load balancer would listen"),
+                ("haproxy --public-port \(machine.port)", "must not be public"),
+                ("haproxy --public-port 8080 --port 80", "port 80 is for callbacks"),
+                ("nginx --public-port 8080 --port 2179", "port 2179 is for callbacks"),
+                ("haproxy --public-port 0", "--public-port: use a port from 1 to 65535"),
             ] {
-                let result = try await machine.run("\(balancer) haproxy \(options)")
+                let result = try await machine.run("\(balancer) \(options)")
                 #expect(result.terminationStatus == .exited(64))
                 #expect(result.errors.contains(error))
                 #expect(result.output.isEmpty)
