@@ -995,13 +995,13 @@ paths:
         A secret in the request is first verified with WeChat, using a call that does not replace the token. If
         the secret is unchanged, the request succeeds even when it cannot be verified.
 
-        A new WeCom app, or a new `corpid`, gets 409 while clients list the name or events wait for it.
+        A new WeCom app, or a new `corpid`, gets 409 while clients or chats list the name, or events wait for it.
       tags: [administration]
       parameters:
         - $ref: "#/components/parameters/force"
         - name: same_app
           in: query
-          description: Keep those clients and events, because it is the same app as before.
+          description: Keep those clients, events and chats, because it is the same app as before.
           schema: { type: boolean, default: false }
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/AppSettings" } } }

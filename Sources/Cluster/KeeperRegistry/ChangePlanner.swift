@@ -323,13 +323,15 @@ struct ChangePlanner {
         return Change(summary: summary, entries: revocations, effect: .onlyRemovesAccess)
     }
 
-    /// Throws if a WeCom app would inherit clients or events, unless the admin says that it is the same app.
+    /// Throws if a WeCom app would inherit clients, events or chats, unless the admin says that it is the same app.
     private func requireUnusedName(for app: App?) throws(ChangeRejection) {
         guard let app, !request.isSameApp else { return }
 
         let unlistsRunTimeClients = !directory.contains(request.item) && reusesName(app)
         let clients = (unlistsRunTimeClients ? registry.file : directory).configuration.clients
-        if let name = ReusedName(by: app, in: directory, clients: clients, backlogs: request.backlogs) {
+        // A chat may list a name before its first app is added.
+        let teams = registry.hasHadApp(named: app.id) ? directory.configuration.alarms?.teams ?? [] : []
+        if let name = ReusedName(by: app, in: directory, clients: clients, backlogs: request.backlogs, teams: teams) {
             throw .nameInUse(name)
         }
     }

@@ -44,7 +44,7 @@ package struct ChangeRequest: Sendable {
     package var precondition: Precondition?
     /// Whether to proceed even if no admin would be left, or a new secret cannot be verified.
     package var isForced = false
-    /// Whether a WeCom app keeps the clients and the waiting events that its name already has.
+    /// Whether a WeCom app keeps the clients, waiting events and chats that its name already has.
     package var isSameApp = false
     /// The subscribers that have waiting events, if the request may give a WeCom app its name.
     package var backlogs: Set<Subscriber.ID> = []

@@ -62,8 +62,8 @@ struct AppOptions: ParsableArguments {
 
     @Flag(
         help: ArgumentHelp(
-            en: "Keep the clients and waiting events of a WeCom app's name, because it is the same app as before.",
-            zh: "确认这就是原来那个企业微信应用，保留该名称下的授权和积压。"
+            en: "Keep the clients, waiting events and chats of a WeCom app's name, because it is the same app.",
+            zh: "确认这就是原来那个企业微信应用，保留该名称下的授权、积压和团队群。"
         )
     )
     var sameApp = false

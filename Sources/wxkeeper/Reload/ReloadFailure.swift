@@ -11,6 +11,6 @@ package enum ReloadFailure: Hashable, Sendable {
     case noClients
     /// The new configuration has the same name or mirror as an item that was added at run time.
     case conflict(DirectoryItem)
-    /// A WeCom app in the new configuration would inherit run-time clients or waiting events.
+    /// A WeCom app in the new configuration would inherit clients, waiting events or a team's chat.
     case nameInUse(ReusedName)
 }

@@ -10,7 +10,7 @@ let rootKey = "the-key-of-the-admin"
 let fileKey = "the-key-of-a-client-in-the-file"
 
 /// A cluster's configuration with the app `wxfile`, the client `filed` and the admin `root`.
-func makeConfiguration(extraApps: String = "", extraClients: String = "") throws -> Configuration {
+func makeConfiguration(extraApps: String = "", extraClients: String = "", alarms: String = "") throws -> Configuration {
     try Configuration(
         yaml: """
             cluster: { redis: "redis://localhost", secret: { value: the-secret-of-the-cluster } }
@@ -19,6 +19,7 @@ func makeConfiguration(extraApps: String = "", extraClients: String = "") throws
             clients: [
               { id: filed, key: { value: \(fileKey) }, apps: all },
               { id: root, key: { value: \(rootKey) }, can: [admin] }, \(extraClients)]
+            \(alarms)
             """
     )
 }

@@ -246,7 +246,7 @@ extension Message {
 
     static let declareSameApp = Localized(en: "use --same-app (?same_app=true)", zh: "请加 --same-app（?same_app=true）")
 
-    /// `remedy` says how to keep the clients and the events.
+    /// `remedy` says how to keep what the name already has.
     package static func nameInUse(_ name: ReusedName, ifSameApp remedy: Localized) -> Message {
         let listed = Localized(
             en: ". These clients still list it, so take it out of their apps: \(list: name.clients)",
@@ -263,6 +263,16 @@ extension Message {
                 """,
             zh: "。以下订阅方还有积压，请先在控制台或用 POST /operate/events/discard 清空：\(list: name.backlogs)"
         )
+        let chats = Localized(
+            en: """
+                . These teams in alarms.teams still list it: \(list: name.teams). On every node, take it out of their \
+                apps and reload. Remove a team that has no other app
+                """,
+            zh: """
+                。alarms.teams 里以下团队的 apps 还有它：\(list: name.teams)。\
+                请先在每个节点上去掉并重新加载，没有其他应用的团队请整个删掉
+                """
+        )
         var summary = Localized(
             en: "the name \(name.app) has belonged to another WeCom app",
             zh: "名称 \(name.app) 之前属于另一个企业微信应用"
@@ -275,6 +285,9 @@ extension Message {
         }
         if !name.backlogs.isEmpty {
             summary = summary + waiting
+        }
+        if !name.teams.isEmpty {
+            summary = summary + chats
         }
         return Message(
             code: "name-in-use",
