@@ -13,7 +13,7 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
         case connection
         /// The proxy responded with this status instead of forwarding the request.
         case proxy(status: Int)
-        /// The TLS handshake failed, or the certificate is not trusted.
+        /// The TLS handshake failed, the certificate is not trusted, or the CA file cannot be read.
         case tls
         /// The deadline passed, or the server was silent for longer than the idle timeout.
         case deadline

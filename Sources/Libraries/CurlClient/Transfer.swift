@@ -352,9 +352,9 @@ final class Transfer: @unchecked Sendable {
             return .refused
         case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY:
             return .name
-        case CURLE_SSL_CONNECT_ERROR, CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CIPHER:
+        case CURLE_SSL_CONNECT_ERROR, CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CIPHER, CURLE_SSL_CACERT_BADFILE:
             return .tls
-        case CURLE_URL_MALFORMAT, CURLE_SSL_CACERT_BADFILE, CURLE_OUT_OF_MEMORY:
+        case CURLE_URL_MALFORMAT, CURLE_OUT_OF_MEMORY:
             return .request
         default:
             return .connection

@@ -40,6 +40,17 @@ import Testing
         }
     }
 
+    @Test func `a missing CA file is a failure of TLS`() async throws {
+        try await withServer { request, sandbox in
+            var untrusting = request
+            untrusting.caFile = "\(sandbox.path)/missing.pem"
+
+            let error = await #expect(throws: CurlError.self) { try await handshake(for: untrusting) }
+
+            #expect(error?.cause == .tls)
+        }
+    }
+
     private func handshake(for request: CurlRequest) async throws -> String {
         try await client.send(request, timeout: .seconds(60)).text
     }
