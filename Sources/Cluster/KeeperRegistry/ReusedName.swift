@@ -59,6 +59,19 @@ extension Registrar.State {
         let clients = directory.configuration.clients.flatMap { client in
             registry.file.contains(.client(client.id)) ? client.carriedOver(to: configuration) : [client]
         }
+        return firstReusedName(in: configuration, clients: clients, backlogs: backlogs)
+    }
+
+    /// Like `reusedName`, but only the teams' chats count.
+    package func nameListedByChat(in configuration: Configuration) -> ReusedName? {
+        firstReusedName(in: configuration, clients: [], backlogs: [])
+    }
+
+    private func firstReusedName(
+        in configuration: Configuration,
+        clients: [Client],
+        backlogs: Set<Subscriber.ID>
+    ) -> ReusedName? {
         let teams = directory.configuration.alarms?.teams.flatMap { $0.carriedOver(to: configuration) } ?? []
         // A name that nobody had before may already be in use, through the nodes that have reloaded first.
         for app in configuration.apps where registry.hasHadApp(named: app.id) {

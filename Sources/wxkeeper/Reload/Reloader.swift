@@ -123,7 +123,10 @@ final class Reloader: Service {
         guard next.apps.contains(where: state.directory.isNewToName) else { return nil }
         // Once a peer serves this file, the events that are waiting may be the new app's own.
         let digest = next.inventoryDigest
-        if node.cluster.peers.contains(where: { $0.status.inventoryDigest == digest }) { return nil }
+        if node.cluster.peers.contains(where: { $0.status.inventoryDigest == digest }) {
+            // The digest leaves out the alarms, so the peer has not checked this node's chats.
+            return state.nameListedByChat(in: next).map(ReloadFailure.nameInUse)
+        }
         let reusedName = state.reusedName(in: defaultClients.added(to: next), backlogs: await broker.backlogs())
         return reusedName.map(ReloadFailure.nameInUse)
     }

@@ -34,7 +34,7 @@ import Testing
         ("wecom", "138-0013-8000", .mobile("13800138000")),
         ("dingtalk", "138 0013 8000", .mobile("13800138000")),
         ("dingtalk", "+852-61234567", .mobile("+852-61234567")),
-        ("wecom", "2024-0013", .user("2024-0013")),
+        ("wecom", "10001-000123", .user("10001-000123")),
     ])
     func `a mention is read as people write it`(format: String, text: String, mention: ChatSettings.Mention) throws {
         let settings = try read(alarms("format: \(format), mention: [\(text)]")).alarms

@@ -265,12 +265,12 @@ extension Message {
         )
         let chats = Localized(
             en: """
-                . These teams in alarms.teams still list it: \(list: name.teams). On every node, take it out of their \
-                apps and reload. Remove a team that has no other app
+                . These teams in alarms.teams still list it: \(list: name.teams). On every node, take the name out of \
+                their apps and reload. Remove a team that has no other app
                 """,
             zh: """
                 。alarms.teams 里以下团队的 apps 还有它：\(list: name.teams)。\
-                请先在每个节点上去掉并重新加载，没有其他应用的团队请整个删掉
+                请先在每个节点上去掉该名称并重新加载，没有其他应用的团队请整个删掉
                 """
         )
         var summary = Localized(

@@ -79,9 +79,11 @@ extension ChatSettings.Mention {
             let isNumber = (7...20).contains(bytes.count) && bytes.dropFirst().allSatisfy("0123456789-".utf8.contains)
             return isNumber ? text : nil
         }
-        // People write 138-0013-8000 or 138 0013 8000, but the robots expect only the digits.
-        let digits = bytes.filter { !"- ".utf8.contains($0) }
-        guard digits.count == 11, digits.starts(with: "1".utf8) else { return nil }
+        // People write 138-0013-8000 or 138 0013 8000. Digits in any other groups are a userid.
+        let groups = bytes.split(omittingEmptySubsequences: false, whereSeparator: "- ".utf8.contains)
+        let lengths = groups.map(\.count)
+        guard lengths == [11] || lengths == [3, 4, 4], bytes.starts(with: "1".utf8) else { return nil }
+        let digits = Array(groups.joined())
         return digits.allSatisfy("0123456789".utf8.contains) ? String(utf8: digits) : nil
     }
 }

@@ -113,8 +113,11 @@ extension FetchFailure {
                     zh: "与微信的 TLS 握手失败\(optional: detail, prefix: "（curl 报错：", suffix: "）")"
                 ),
                 advice: Localized(
-                    en: "check the clock and the ca-certificates package. If a proxy inspects TLS, set wechat.ca",
-                    zh: "请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca"
+                    en: """
+                        check the clock and the ca-certificates package. If a proxy inspects TLS, set wechat.ca to a \
+                        file that the node can read
+                        """,
+                    zh: "请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca，并确认节点能读取该文件"
                 )
             )
         case .noResponse(let detail):

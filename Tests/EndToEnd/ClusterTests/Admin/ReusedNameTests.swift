@@ -74,6 +74,56 @@ import WeChatSimulator
         }
     }
 
+    @Test func `each node of a rolling reload checks its own chats`() async throws {
+        let rival = Team("rival")
+        let ours = Team("ours")
+        try await withCluster {
+            $0.nodes = 2
+            $0.startsNodes = false
+            $0.apps = [rival.app]
+            $0.clients = [rival.caller, rival.bot]
+        } do: { cluster in
+            let (first, last) = (cluster.nodes[0], cluster.nodes[1])
+            try addChat(of: rival, on: last, in: cluster)
+            try await start(cluster)
+            cluster.wechat.put(ours.app.simulated)
+            try replace(rival, with: ours, on: first)
+            try await ProcessResult(running: "wxkeeper", ["reload", "--config", first.file]).checked()
+            // The last node now knows the first one's digest, which comes with the same status.
+            try await push("hello", of: ours, to: first)
+            try await eventually(cluster.admin(1), shows: #""backlog":1"#, at: "/inbox")
+
+            try replace(rival, with: ours, on: last)
+            let reload = try await ProcessResult(running: "wxkeeper", ["reload", "--config", last.file])
+
+            #expect(reload.errors.contains("alarms.teams still list it: rival"))
+        }
+    }
+
+    @Test func `a chat does not get the app that follows one from the file`() async throws {
+        let rival = Team("rival")
+        let app = LabApp("hr", .wecom, corporation: rival.corporation, secret: rival.secret)
+        let other = LabApp("other", .wecom, corporation: rival.corporation, secret: rival.secret)
+        try await withCluster {
+            $0.nodes = 1
+            $0.startsNodes = false
+            $0.apps = [app]
+        } do: { cluster in
+            let node = cluster.nodes[0]
+            try addChat(of: rival, on: node, in: cluster)
+            try await start(cluster)
+            try node.configure(replacing: app.yaml, with: other.yaml)
+            try await ProcessResult(running: "wxkeeper", ["reload", "--config", node.file]).checked()
+            let ours = Team("ours")
+            cluster.wechat.put(ours.app.simulated)
+
+            let json = #"{"kind":"wecom","corpid":"\#(ours.corporation)","secret":"\#(ours.secret)"}"#
+            let attempt = try await cluster.admin(0).send("PUT", "/admin/apps/hr", json: json)
+
+            #expect(attempt.text.contains("alarms.teams still list it: rival"))
+        }
+    }
+
     @Test func `the last node to load the new file ends the former team's time`() async throws {
         let rival = Team("rival")
         let ours = Team("ours")
@@ -224,6 +274,13 @@ import WeChatSimulator
         }
         try await cluster.startNodes()
         try await cluster.recover()
+    }
+
+    /// No robot is behind the webhooks, because these tests need no alarm.
+    private func addChat(of team: Team, on node: LabNode, in cluster: Cluster) throws {
+        let webhook = #"webhook: { value: "http://127.0.0.1:\#(cluster.wechat.port)/robot" }"#
+        let alarms = "alarms: { \(webhook), teams: [{ name: \(team.name), apps: [hr], \(webhook) }] }"
+        try node.configure(replacing: "\nwechat:", with: "\n\(alarms)\nwechat:")
     }
 
     private func add(_ team: Team, json: String, to cluster: Cluster) async throws {
