@@ -266,11 +266,13 @@ extension Message {
         let chats = Localized(
             en: """
                 . These teams in alarms.teams still list it: \(list: name.teams). On every node, take the name out of \
-                their apps and reload. Remove a team that has no other app
+                their apps and reload. Remove a team that has no other app. List the name for the new team only after \
+                you add the app
                 """,
             zh: """
                 。alarms.teams 里以下团队的 apps 还有它：\(list: name.teams)。\
-                请先在每个节点上去掉该名称并重新加载，没有其他应用的团队请整个删掉
+                请先在每个节点上去掉该名称并重新加载，没有其他应用的团队请整个删掉。\
+                添加应用之后，再把名称写进新团队的 apps
                 """
         )
         var summary = Localized(
@@ -294,8 +296,8 @@ extension Message {
             severity: .info,
             summary: summary,
             advice: Localized(
-                en: "alternatively, choose another name. If it is the same app as before, \(remedy)",
-                zh: "也可以换一个名称。如果就是原来那个应用，\(remedy)"
+                en: "free the name as described, or choose another one. If it is the same app as before, \(remedy)",
+                zh: "请按上述方法清理，或者换一个名称。如果就是原来那个应用，\(remedy)"
             )
         )
     }

@@ -114,10 +114,10 @@ extension FetchFailure {
                 ),
                 advice: Localized(
                     en: """
-                        check the clock and the ca-certificates package. If a proxy inspects TLS, set wechat.ca to a \
-                        file that the node can read
+                        check the clock, and the ca-certificates package or the file in wechat.ca. If a proxy \
+                        inspects TLS, set wechat.ca
                         """,
-                    zh: "请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca，并确认节点能读取该文件"
+                    zh: "请检查系统时间，以及 ca-certificates 或 wechat.ca 指定的文件；如果出口代理会解密 TLS，请配置 wechat.ca"
                 )
             )
         case .noResponse(let detail):
