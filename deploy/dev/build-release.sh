@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # Builds .build/release/wxkeeper as it is shipped: optimised, and with no need for Swift's libraries at run time.
+#
+#   deploy/dev/build-release.sh [PRODUCT]     Default: wxkeeper.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -26,4 +28,4 @@ flags=(
     # Symbols are resolved at startup, so that the GOT can be made read-only (full RELRO).
     -Xlinker -z -Xlinker now
 )
-swift build --configuration release --product wxkeeper "${flags[@]}"
+swift build --configuration release --product "${1:-wxkeeper}" "${flags[@]}"

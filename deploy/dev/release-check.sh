@@ -74,8 +74,10 @@ build() {
 
 run_worlds() {
     local kind status=0
+    # The worlds only compute, so an optimised build saves more time than it takes.
+    deploy/dev/build-release.sh wxkeeper-lab || return
     for kind in ordinary replicas harsh outage fetches renewals links; do
-        "$lab" worlds 10000 --kind "$kind" || status=1
+        .build/release/wxkeeper-lab worlds 10000 --kind "$kind" || status=1
     done
     return "$status"
 }
