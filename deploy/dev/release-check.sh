@@ -10,7 +10,7 @@
 #   callbacks       22
 #   sdks             8 *        Includes the alert rules, which must fire in a real Prometheus.
 #   costs            3 *        Bounds on the time and memory that hostile input and floods take. Run it on its own.
-#   worlds          60 *        10,000 simulated worlds of each kind.
+#   worlds          30 *        10,000 simulated worlds of each kind.
 #   drills          19          Every drill, behind HAProxy. A slow takeover fails it, so run it on its own.
 #   drills-nginx     6          The same with nginx and TLS, without those that need health checks. Run it alone.
 #   drills-tcp      11          The drills with degraded nodes, behind a TCP balancer that only checks /readyz.
